@@ -316,13 +316,15 @@ class Action {
            view->published.value_or(Report{}).state == State::kRewinding;
   }
 
-  // After a boot, the instance may stay stopped for long, as in standby.
+  // After a boot, the instance may stay stopped for long, as in standby. A probe is then the only action that
+  // can bring its archiver a changed parameter.
   void resume_archiving(const Layout& layout) {
     const auto view = link_.read();
     if (!view || view->facts.left_alone || instance_.other_user(layout) ||
         stored_mark(layout).resource != instance_.resource())
       return;
-    if (const auto begun = begin_archiving(instance_, layout); !begun) say(begun.error().message);
+    for (const Result<void>& done : {instance_.take_parameters(), begin_archiving(instance_, layout)})
+      if (!done) say(done.error().message);
   }
 
   // A server that runs already, for example since the boot, is taken over in the role that it has.

@@ -173,7 +173,7 @@ Result<void> Instance::add_found_segments(Position from, Position to) {
 
 Parameters Instance::parameters() const {
   use_values(read("parameters").value_or(""));
-  return read_parameters().value_or(Parameters());
+  return usable_parameters();
 }
 
 Result<void> Instance::take_parameters() {

@@ -201,6 +201,7 @@ void Keeper::complete(Report& report) {
     report.total = server_.received - *replay_began_;
   }
   report.bad_parameter = instance_.bad_parameter();
+  if (report.bad_parameter.empty()) report.bad_parameter = parameters_.problem;
   // While there is no primary, another replica may take WAL from this one.
   if (!report.is_primary() && (report.position.timeline == 0 || !observer_.sight().answers)) return;
   report.hosts = parameters_.hosts.empty() ? view_.addresses : parameters_.hosts;
@@ -406,6 +407,7 @@ void Keeper::repair(const Decision& decision, const Report& primary) {
   const auto copy = [&] {
     const auto wal = place_for_wal(layout_, view_.wal_links[from]);
     if (!wal) log("the copy keeps its WAL in the data directory: " + wal.error().message);
+    if (wal && !wal->empty()) log("the copy keeps its WAL in " + wal->string());
     return source.copy(wal.value_or(Path()), progress);
   };
   const auto work = [&] {

@@ -23,23 +23,53 @@ Result<std::uint64_t> size_parameter(const char* name, std::uint64_t otherwise) 
               text);
 }
 
-// These have libpq's names after the prefix "replication_".
-Result<std::map<std::string, std::string>> tls_parameters() {
-  std::map<std::string, std::string> found;
-  for (const std::string name : {"sslmode", "sslrootcert", "sslcert", "sslkey"}) {
-    const std::string value = parameter(("replication_" + name).c_str());
-    if (value.empty()) continue;
-    if (name != "sslmode" && !value.starts_with('/'))
-      return fail(Errc::kInvalidArgument, "the parameter replication_{}: '{}' is not an absolute path", name,
-                  value);
-    if (name == "sslmode" && !is_one_of(value, "disable allow prefer require verify-ca verify-full"))
-      return fail(Errc::kInvalidArgument,
-                  "the parameter replication_sslmode: '{}' is not disable, allow, prefer, require, verify-ca "
-                  "or verify-full",
-                  value);
-    found[name] = value;
-  }
-  return found;
+Result<std::string> line_parameter(const char* name, const char* otherwise = "") {
+  std::string text = parameter(name, otherwise);
+  if (text.find_first_of("\t\r\n") != std::string::npos)
+    return fail(Errc::kInvalidArgument, "the parameter {} has a tab or a line break", name);
+  return text;
+}
+
+Result<std::string> absolute_parameter(const char* name) {
+  if (!parameter(name, "/").starts_with('/'))
+    return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is not an absolute path", name,
+                parameter(name));
+  return line_parameter(name);
+}
+
+Result<Duration> time_parameter(const char* name, const char* otherwise, Duration least, Duration most,
+                                std::string_view range) {
+  const auto time = line_parameter(name, otherwise).transform([](const std::string& text) {
+    return cib::parse_duration(text);
+  });
+  if (!time) return fail(time.error());
+  if (!*time || **time < least || **time > most)
+    return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is no time from {}", name, parameter(name),
+                range);
+  return Duration(**time);
+}
+
+Result<Mode> mode_parameter() {
+  const std::string text = parameter("replication", "sync");
+  for (const Mode mode : {Mode::kSync, Mode::kStrict, Mode::kAsync})
+    if (text == name_of(mode)) return mode;
+  return fail(Errc::kInvalidArgument, "the parameter replication: '{}' is not sync, strict or async", text);
+}
+
+Result<std::uint64_t> lag_parameter(const Policy& policy) {
+  if (policy.mode != Mode::kAsync && !parameter("max_lag").empty())
+    return fail(Errc::kInvalidArgument, "the parameter max_lag has an effect only with replication=async");
+  return size_parameter("max_lag", policy.max_lag);
+}
+
+Result<std::string> sslmode_parameter() {
+  const std::string text = parameter("replication_sslmode");
+  if (!text.empty() && !is_one_of(text, "disable allow prefer require verify-ca verify-full"))
+    return fail(Errc::kInvalidArgument,
+                "the parameter replication_sslmode: '{}' is not disable, allow, prefer, require, verify-ca "
+                "or verify-full",
+                text);
+  return text;
 }
 
 }  // namespace
@@ -106,59 +136,69 @@ std::vector<AgentParameter> described_parameters() {
             "It must be able to log in as a superuser of the same name through the socket.")};
 }
 
-Result<Parameters> read_parameters() {
-  Parameters read{.replication_user = parameter("replication_user", "replicator"),
-                  .hosts = split(parameter("replication_hosts"), ", ")};
-  const std::string mode = parameter("replication", "sync");
-  const auto modes = {Mode::kSync, Mode::kStrict, Mode::kAsync};
-  const auto* named = std::ranges::find_if(modes, [&](Mode each) { return mode == name_of(each); });
-  if (named == modes.end())
-    return fail(Errc::kInvalidArgument, "the parameter replication: '{}' is not sync, strict or async", mode);
-  if (*named != Mode::kAsync && !parameter("max_lag").empty())
-    return fail(Errc::kInvalidArgument, "the parameter max_lag has an effect only with replication=async");
-  const auto max_lag = size_parameter("max_lag", read.policy.max_lag),
-             wal_limit = size_parameter("wal_limit", 0);
-  if (!max_lag || !wal_limit) return fail(max_lag ? wal_limit.error() : max_lag.error());
-  const auto timeout = cib::parse_duration(parameter("replica_timeout", "5s"));
-  if (!timeout || *timeout < Seconds(1) || *timeout > std::chrono::hours(1))
-    return fail(Errc::kInvalidArgument, "the parameter replica_timeout: '{}' is no time from 1s to 1h",
-                parameter("replica_timeout"));
+Parameters usable_parameters() {
+  Parameters read;
+  const auto take = [&](const auto& given, auto& value) {
+    if (given)
+      value = *given;
+    else if (read.problem.empty())
+      read.problem = given.error().message;
+  };
+  take(mode_parameter(), read.policy.mode);
+  take(lag_parameter(read.policy), read.policy.max_lag);
+  take(size_parameter("wal_limit", 0), read.wal_limit);
+  take(time_parameter("replica_timeout", "5s", Seconds(1), std::chrono::hours(1), "1s to 1h"),
+       read.policy.replica_timeout);
   // When the disks of all nodes stall, the replicas need over 10 s to say so.
-  const auto disk_timeout = cib::parse_duration(parameter("disk_timeout", "60s"));
-  if (!disk_timeout || *disk_timeout < 2 * DiskFacts::kHangsAfter || *disk_timeout > std::chrono::hours(24))
-    return fail(Errc::kInvalidArgument, "the parameter disk_timeout: '{}' is no time from 20s to 24h",
-                parameter("disk_timeout"));
+  take(
+      time_parameter("disk_timeout", "60s", 2 * DiskFacts::kHangsAfter, std::chrono::hours(24), "20s to 24h"),
+      read.policy.disk_timeout);
+  std::string text;
   for (const char* name : {"data_directory", "config_file", "bin_directory", "log_file"})
-    if (!parameter(name, "/").starts_with('/'))
-      return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is not an absolute path", name,
-                  parameter(name));
-  for (const AgentParameter& each : described_parameters())
-    if (const std::string name(each.text.name);
-        parameter(name.c_str()).find_first_of("\t\r\n") != std::string::npos)
-      return fail(Errc::kInvalidArgument, "the parameter {} has a tab or a line break", name);
-  const auto tls = tls_parameters();
-  if (!tls) return fail(tls.error());
-  read.tls = *tls;
-  const auto environment = given_variables();
-  if (!environment) return fail(environment.error());
-  read.environment = *environment;
-  read.policy = {*named, *max_lag, *timeout, *disk_timeout};
-  read.wal_limit = *wal_limit;
+    take(absolute_parameter(name), text);
+  take(line_parameter("user"), text);
+  take(line_parameter("replication_user", "replicator"), read.replication_user);
+  take(line_parameter("replication_hosts").transform([](const std::string& hosts) {
+    return split(hosts, ", ");
+  }),
+       read.hosts);
+  // These have libpq's names after the prefix "replication_".
+  take(sslmode_parameter(), read.tls["sslmode"]);
+  for (const std::string name : {"sslrootcert", "sslcert", "sslkey"})
+    take(absolute_parameter(("replication_" + name).c_str()), read.tls[name]);
+  std::erase_if(read.tls, [](const auto& option) { return option.second.empty(); });
+  take(given_variables(), read.environment);
   return read;
 }
 
+Result<Parameters> read_parameters() {
+  Parameters read = usable_parameters();
+  if (!read.problem.empty()) return fail(Errc::kInvalidArgument, "{}", read.problem);
+  return read;
+}
+
+// Each has a line NAME=VALUE. The further lines of a value begin with a tab.
 std::string changeable_values() {
   std::string text;
-  for (const AgentParameter& each : described_parameters())
-    if (const std::string name(each.text.name); each.reloadable || name == "environment")
-      text += fmt::format("{}={}\n", name, parameter(name.c_str()));
+  for (const AgentParameter& each : described_parameters()) {
+    const std::string name(each.text.name);
+    if (!each.reloadable && name != "environment") continue;
+    text += name + '=';
+    for (const char letter : parameter(name.c_str()))
+      text += letter == '\n' ? "\n\t" : std::string(1, letter);
+    text += '\n';
+  }
   return text;
 }
 
 void use_values(std::string_view text) {
-  for (const std::string& line : split(text, "\n"))
-    if (const std::size_t equals = line.find('='); equals != std::string::npos)
-      ::setenv(("OCF_RESKEY_" + line.substr(0, equals)).c_str(), line.substr(equals + 1).c_str(), 1);
+  while (!text.empty()) {
+    std::string_view line = take_until(text, '\n');
+    const std::string name(take_until(line, '='));
+    std::string value(line);
+    while (text.starts_with('\t')) value.append("\n").append(take_until(text, '\n').substr(1));
+    ::setenv(("OCF_RESKEY_" + name).c_str(), value.c_str(), 1);
+  }
 }
 
 }  // namespace systole::agents::postgresql

@@ -18,12 +18,15 @@ struct Parameters {
   std::uint64_t wal_limit = 0;             // 0: a tenth of the file system.
   std::map<std::string, std::string> tls;  // By libpq's names.
   Variables environment;
+  std::string problem;  // Of the first invalid parameter.
 };
+// For a server that runs already. An invalid parameter has its default, and the others have their values.
+Parameters usable_parameters();
 Result<Parameters> read_parameters();  // kInvalidArgument
 std::vector<AgentParameter> described_parameters();
 
 // The agent's processes outlive a reload, and its archiver a restart, so they take these values from a file.
 std::string changeable_values();
-void use_values(std::string_view text);  // From now on, read_parameters() gives them.
+void use_values(std::string_view text);  // From now on, the functions above give them.
 
 }  // namespace systole::agents::postgresql

@@ -239,18 +239,20 @@ Result<Path> place_for_wal(const Layout& layout, const Path& primarys) {
   const bool is_elsewhere =
       primarys.is_absolute() && !primarys.string().starts_with(layout.data.string() + "/");
   if (is_there(layout.data / "pg_wal") || !is_elsewhere) return link_target(layout.data / "pg_wal");
-  if (::eaccess(primarys.parent_path().c_str(), W_OK) != 0)
+  // A copy is made beside its place and then renamed, so a mount point cannot be the place itself.
+  const Path wanted = is_mount_point(primarys) ? primarys / "pg_wal" : primarys;
+  if (::eaccess(wanted.parent_path().c_str(), W_OK) != 0)
     return fail(Errc::kDenied,
                 "the primary's pg_wal is a link to {}, but the database's owner cannot write to {} here",
-                primarys.string(), primarys.parent_path().string());
+                primarys.string(), wanted.parent_path().string());
   // A directory with files may belong to a data directory that a person has moved aside.
   const auto is_free = [](const Path& path) {
     std::error_code error;
     return !is_there(path) ||
            (is_directory(symlink_status(path, error)) && is_empty(path, error) && !is_mount_point(path));
   };
-  Path place = primarys;
-  for (unsigned number = 2; !is_free(place); ++number) place = beside(primarys, fmt::format("-{}", number));
+  Path place = wanted;
+  for (unsigned number = 2; !is_free(place); ++number) place = beside(wanted, fmt::format("-{}", number));
   return place;
 }
 

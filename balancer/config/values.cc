@@ -58,7 +58,7 @@ std::vector<std::string> command_words(std::string_view text) {
   char quote = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char letter = text[i];
-    if (quote == 0 && (letter == ' ' || letter == '\t')) {
+    if (quote == 0 && std::string_view(" \t\r\n").contains(letter)) {
       in_word = false;
       continue;
     }

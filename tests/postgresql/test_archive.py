@@ -188,18 +188,23 @@ def holes_that_are_none(suite):
             pair.expect_complete_alone("n2")
             site.power_on("n1")
             pair.wait_whole("n2")
-        with suite.step("of an emptied primary's segments, health names those from the first that is not whole in the archive"):
+        with suite.step("of an emptied primary's segments, health names those from one that another database has archived"):
             stop_keeper("n2")
             segments = sorted(pair.fill_segments("n2", 4))
             pair.write("n2")
             pair.wait_archived(set(segments))
             cut = f"{TOP}/wal/{segments[2]}"
             pair.shell("n2", f"cp -p {cut} {TOP}/whole; truncate -s 8192 {cut}")
+            foreign = f"{TOP}/wal/{segments[1]}"  # It gets another system identifier.
+            pair.shell("n2", f"cp -p {foreign} {TOP}/own; printf 'stranger' | dd of={foreign} bs=8 seek=3 conv=notrunc")
             site.power_off("n2")
             pair.faults.empty("n2")
             pair.wait_primary("n1")
             site.power_on("n2")
             pair.wait_whole("n1")
+            pair.wait_finding("n1", f"has a hole: {segments[1]} to {segments[3]}")
+        with suite.step("when that one is replaced, it names those from the first that is not whole in the archive"):
+            pair.shell("n1", f"mv {TOP}/own {foreign}")
             pair.wait_finding("n1", f"has a hole: {segments[2]} to {segments[3]}")
         with suite.step("when the archive has them all, health passes without a dismissal"):
             pair.shell("n1", f"mv {TOP}/whole {cut}")

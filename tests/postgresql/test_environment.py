@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The server, the agent's archiver and its copies get the variables of Debian's file and of the parameter."""
 import os
+import shlex
 
 from lab.harness import expect, main
 from lab.postgresql.archiver import TOP
@@ -61,6 +62,16 @@ def environment(suite):
             pair.wait_archived(owed)
             primary = pair.wait_whole()
             pair.expect_complete(primary)
+        with suite.step("the archiver of a node in standby takes it at a refresh"):
+            former, primary = primary, pair.other(primary)
+            pair.hinder(former, '[ "$ARCHIVE_TOKEN" = third ] || exit 1')
+            owed = pair.fill_segments(former, 2)
+            pair.shell(primary, f"crm -w node standby {former}; crm -w resource param db set environment ARCHIVE_TOKEN=third")
+            pair.wait_finding(primary, "has yet to archive")
+            pair.shell(primary, f"crm resource refresh db-clone {former}")
+            pair.wait_archived(owed)
+            pair.shell(primary, f"crm node online {former}")
+            primary = pair.wait_whole()
         with suite.step("an invalid line fails health and the next start, and is not quoted"):
             replica = pair.other(primary)
             set_file(replica, f"\nexport PASSWORD={SECRET}\n")
@@ -71,6 +82,20 @@ def environment(suite):
             set_file(replica, FILE)
             pair.shell(primary, "crm resource cleanup db-clone")
             pair.wait_whole(primary)
+        with suite.step("a line break separates variables, or is part of a quoted value, and the other parameters stay"):
+            value = "ARCHIVE_TOKEN=third\n  PEM='one\n\n\treplication=async\n'\nLAST=1\n"
+            pair.shell(primary, "crm -w resource param db set replication strict; "
+                       f"crm -w resource param db set environment {shlex.quote(value)}")
+            primary = pair.wait_whole()
+            for node in pair.site.nodes:
+                found = variables(pair, node)
+                expect([found.get(name) for name in ("ARCHIVE_TOKEN", "PEM", "LAST")]
+                       == ["third", "one\n\n\treplication=async\n", "1"], f"{found}")
+            pair.wait_report(primary, "mode", "strict")
+        with suite.step("a stored value that is invalid fails health, and the other parameters stay"):
+            pair.shell(primary, "echo environment=nonsense >>/run/resource-agents/PostgreSQL-db/parameters")
+            pair.wait_finding(primary, "word 1 of the parameter environment")
+            pair.wait_report(primary, "mode", "strict")
 
 
 def without_root(suite):

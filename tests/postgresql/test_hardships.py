@@ -371,6 +371,12 @@ def first_copies_of_linked_wal(suite):
         with suite.step("a copy with a linked pg_wal can take over"):
             expect((place := copy_anew(f"rm -r {pair.data}; mkdir disk")) == WAL, place)
             pair.switch_over("n2")
+        with suite.step("if the place is a mount point, the WAL is on that disk, and the log says where"):
+            pair.switch_over("n1")
+            pair.shell("n1", "crm -w node standby n2")
+            pair.shell("n2", f"rm -r {WAL}/*; mount --bind {WAL} {WAL}")
+            expect((place := copy_anew(f"rm -r {pair.data}")) == f"{WAL}/pg_wal", place)
+            pair.shell("n2", f"grep 'keeps its WAL in {place}' {LOGS}/keeper.log")
 
 
 def interrupted_exchange(suite):

@@ -53,9 +53,13 @@ class Archiver {
          clock_now() - worked < kLinger && clock_now() - heard_ < kLongestAbsence;) {
       const Result<void> done = waits_for_orphan() ? Result<void>() : pass();
       note(done ? "" : done.error().message);
-      const bool has_gaps = close_gaps(), has_debts = look_for_debts();
-      if (has_gaps || has_debts || !backlog_files(layout_).empty()) worked = clock_now() + pause;
-      pause_for(done ? Milliseconds(200) : pause);
+      const auto view = link_.read();
+      if (view) heard_ = clock_now();
+      const bool has_gaps = view && close_gaps(*view), has_debts = view && look_for_debts(*view);
+      const bool has_files = has_gaps || !backlog_files(layout_).empty();
+      if (has_files || has_debts) worked = clock_now() + pause;
+      // A debt can last for days.
+      pause_for(done && (has_files || !has_debts) ? Milliseconds(200) : pause);
       pause = done ? kFirstPause : std::min<Duration>(2 * pause, kLongestPause);
     }
   }
@@ -100,11 +104,8 @@ class Archiver {
   }
 
   // Returns whether there were any.
-  bool close_gaps() {
-    const auto view = link_.read();
-    if (!view) return false;
-    heard_ = clock_now();
-    const Report own = view->published.value_or(Report{});
+  bool close_gaps(const ClusterView& view) {
+    const Report own = view.published.value_or(Report{});
     const std::set<std::uint32_t> gaps = gaps_to_close(own), closed = instance_.closed_gaps();
     if (gaps.empty() || clock_now() < gaps_due_) return !gaps.empty();
     for (const std::uint32_t gap : gaps) {
@@ -136,30 +137,32 @@ class Archiver {
   }
 
   // Returns whether there were any.
-  bool look_for_debts() {
-    const auto view = link_.read();
-    if (!view) return false;
-    const Report own = view->published.value_or(Report{});
-    const std::vector<Record::Debt> debts = debts_to_look_for(view->facts, own);
+  bool look_for_debts(const ClusterView& view) {
+    const Report own = view.published.value_or(Report{});
+    const std::vector<Record::Debt> debts = debts_to_look_for(view.facts, own);
     if (debts.empty() || clock_now() < debts_due_) return !debts.empty();
     const auto control = read_control(layout_, layout_.data);
     bool has_found = false;
     if (control && make_backlog_directory(layout_))
       for (const Record::Debt& debt : debts)
         if (!instance_.found_segments().contains(debt.from))  // Otherwise the keeper has yet to record that.
-          has_found |= look_for(debt, own.position.timeline, control->segment_size);
+          has_found |= look_for(debt, own.position.timeline, *control);
     heard_ = clock_now();
     debts_due_ = clock_now() + (has_found ? kFirstPause : kLongestPause);
     return true;
   }
 
   // Up to the first segment that is missing, and no longer than the other work can wait.
-  bool look_for(const Record::Debt& debt, std::uint32_t timeline, std::uint64_t size) {
+  bool look_for(const Record::Debt& debt, std::uint32_t timeline, const Control& control) {
+    const std::uint64_t size = control.segment_size;
     const Forks forks = forks_of(layout_, timeline);
     const Position first = segment_at(debt.from.lsn, forks, timeline, size);
     const auto is_whole = [&](const Path& fetched, Position segment) {
-      std::error_code error;  // A power loss can leave a part of a file in the archive.
-      return file_size(fetched, error) == size && address_of_page(read_part(fetched, 0, 64)) == segment.lsn;
+      // A power loss can leave a part of a file in the archive, and another database can have used it before.
+      const std::string page = read_part(fetched, 0, 64);
+      std::error_code error;
+      return file_size(fetched, error) == size && address_of_page(page) == segment.lsn &&
+             system_of_segment(page) == control.system;
     };
     Position next = first;
     for (const Time until = clock_now() + kSlow; next.timeline <= debt.timeline && clock_now() < until;

@@ -18,11 +18,12 @@ namespace {
 Path group_note() { return Path(own_config()).replace_extension(".archiving"); }
 Path success_note() { return Path(own_config()).replace_extension(".archived"); }
 
-// After a restore or a major upgrade, another file can have the same name.
+// After a restore or a major upgrade, another file can have the same name, and the same inode.
 std::string identity_of_file(const Path& file) {
   struct stat status{};
   if (::stat(file.c_str(), &status) != 0) return "";
-  return fmt::format("{} {}", file.filename().string(), status.st_ino);
+  return fmt::format("{} {} {} {}", file.filename().string(), status.st_ino, status.st_mtim.tv_sec,
+                     status.st_mtim.tv_nsec);
 }
 
 // Lets a traced process run as if it were not. It is not reaped, so its group lasts until the tracer ends.

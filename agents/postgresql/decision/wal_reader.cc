@@ -113,6 +113,11 @@ std::optional<std::uint64_t> address_of_page(std::string_view page) {
   return page.size() < kPageHeader ? std::nullopt : std::optional(number_at<std::uint64_t>(page, kAddressAt));
 }
 
+std::string system_of_segment(std::string_view page) {
+  if (page.size() < kPageHeader + sizeof(std::uint64_t)) return "";
+  return std::to_string(number_at<std::uint64_t>(page, kPageHeader));
+}
+
 std::optional<std::uint64_t> end_of_wal(const ReadWal& read, WalShape shape, std::uint64_t checkpoint) {
   Reader reader(read, shape);
   const std::uint64_t first = checkpoint - (checkpoint % shape.segment_size);

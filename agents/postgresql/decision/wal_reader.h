@@ -12,6 +12,8 @@ namespace systole::agents::postgresql {
 using ReadWal = std::function<std::string(std::uint64_t lsn, std::size_t size)>;
 
 std::optional<std::uint64_t> address_of_page(std::string_view page);  // Its LSN, as its header gives it.
+// The database's system identifier, which the first page of a segment has. Empty if the page is too short.
+std::string system_of_segment(std::string_view page);
 
 struct WalShape {
   std::uint64_t segment_size = 16 << 20, page_size = 8192;
