@@ -39,6 +39,8 @@ RedisClone read_redis_clone(cib::ConfigurationIndex& index, cib::rules::Resolver
   RedisClone clone{.id = cib::top_resource(primitive).attribute("id").value(),
                    .primitive = primitive.attribute("id").value(),
                    .present = {{kRedisThreshold, threshold}, {kRedisExpiry, expiry}}};
+  clone.promotes_old_data = cib::parse_score(threshold) == 1 &&
+                            !cib::is_true(resolver.parameters(primitive, "").get("wait_last_known_master"));
   if (cib::parse_score(threshold) != 1) {
     if (has_own_option(index, primitive, kRedisThreshold)) return clone;
     clone.lacking.push_back({kRedisThreshold, "1"});

@@ -18,6 +18,9 @@ struct RedisClone {
   std::vector<Option> present;  // The two options as they apply to the primitive. A value may be empty.
   // A value on the clone or inside it is a person's decision. One in rsc_defaults counts only if it protects.
   std::vector<Option> lacking = {};
+  // The first server that has crashed is free again first, and would be promoted before those with newer
+  // data.
+  bool promotes_old_data = false;
 
   bool lacks_threshold() const;
   std::string lacking_text() const;  // "migration-threshold=1 failure-timeout=60s"

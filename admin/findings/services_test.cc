@@ -160,6 +160,8 @@ TEST_F(Verdicts, ARedisCloneThatWouldEmptyItsReplicasIsNamed) {
   configure("rsc_defaults migration-threshold=1");
   EXPECT_THAT(text(), HasSubstr("cache lacks failure-timeout=60s, so Redis stays down"));
   configure("rsc_defaults failure-timeout=10min");
+  EXPECT_THAT(text(), HasSubstr("crm resource param redis set wait_last_known_master true"));
+  configure("primitive redis ocf:heartbeat:redis params wait_last_known_master=true");
   EXPECT_FALSE(has_finding(health(), Finding::Kind::kEmptiesReplicas, "cache"));
 }
 

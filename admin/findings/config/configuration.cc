@@ -213,6 +213,19 @@ Findings lone_real_server_findings(const cib::Document& document) {
 Findings redis_clone_findings(const cib::Document& document) {
   Findings findings;
   for (const crm::RedisClone& clone : crm::redis_clones(document.root())) {
+    if (clone.lacking.empty() && clone.promotes_old_data)
+      findings.push_back({.grade = Finding::Grade::kNote,
+                          .area = "config",
+                          .text = printable(fmt::format(
+                              "if {} crashes on one node after the other, the server with the oldest data "
+                              "returns first and is promoted, and the others discard theirs",
+                              clone.primitive)),
+                          .remedy = printable(fmt::format(
+                              "crm resource param {} set wait_last_known_master true; that restarts it",
+                              shell_quoted(clone.primitive))),
+                          .kind = Finding::Kind::kEmptiesReplicas,
+                          .object = clone.id,
+                          .fixes = {{Fix::Kind::kEdit, clone.primitive}}});
     if (clone.lacking.empty()) continue;
     std::vector<std::string> commands;
     // The timeout comes first, or the threshold would ban a node for an old failure.

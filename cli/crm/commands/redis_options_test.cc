@@ -70,6 +70,11 @@ TEST_F(RedisCloneOptions, WhatAPersonHasSetStays) {
     EXPECT_EQ(added_by(lines), "") << lines;
 }
 
+TEST_F(RedisCloneOptions, ACommitSaysThatOldDataCanBePromoted) {
+  EXPECT_THAT(from_input("load update", kRedisFile),
+              HasSubstr("the server with the oldest data returns first"));
+}
+
 TEST_F(RedisCloneOptions, AFileChangesNothingTheSecondTime) {
   for (const char* command : {"apply", "load update", "load replace"}) {
     SCOPED_TRACE(command);
