@@ -162,7 +162,7 @@ TEST_F(Verdicts, ARedisCloneThatWouldEmptyItsReplicasIsNamed) {
   configure("rsc_defaults failure-timeout=10min");
   EXPECT_THAT(text(), HasSubstr("crm resource param redis set wait_last_known_master true"));
   configure("primitive redis ocf:heartbeat:redis params wait_last_known_master=true");
-  EXPECT_FALSE(has_finding(health(), Finding::Kind::kEmptiesReplicas, "cache"));
+  EXPECT_FALSE(std::ranges::contains(health(), Finding::Kind::kEmptiesReplicas, &Finding::kind));
 }
 
 TEST_F(Verdicts, AFirstPromotionGetsAFewMonitorsAndNoMore) {

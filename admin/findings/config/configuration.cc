@@ -224,7 +224,7 @@ Findings redis_clone_findings(const cib::Document& document) {
                               "crm resource param {} set wait_last_known_master true; that restarts it",
                               shell_quoted(clone.primitive))),
                           .kind = Finding::Kind::kEmptiesReplicas,
-                          .object = clone.id,
+                          .object = clone.primitive,
                           .fixes = {{Fix::Kind::kEdit, clone.primitive}}});
     if (clone.lacking.empty()) continue;
     std::vector<std::string> commands;

@@ -39,7 +39,7 @@ void add_paths(const std::string& value, const Named& model, std::vector<Named>&
     if (path.size() > 1) all.push_back(std::move(named));
   };
   std::vector<std::string> words = shell_words(value);
-  if (value.starts_with('/') && words != std::vector{value}) add(value, "");
+  if (value.starts_with('/') && words != std::vector{value} && !value.contains(" -")) add(value, "");
   // A quoted word may be a path with blanks, or the script of `sh -c`.
   for (const std::string& word : std::vector(words))
     if (word.contains(' ')) words.append_range(shell_words(word));
