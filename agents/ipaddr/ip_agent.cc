@@ -344,7 +344,15 @@ Result<std::optional<PacketSocket>> refuse_conflict(Netlink& netlink, const Sett
   const auto suspect = s.virtual_mac ? std::optional(s.virtual_mac->mac) : std::nullopt;
   std::set<Mac> proxies;
   auto other = find_other_holder(*socket, s.wish.ip, link, wait_ms, suspect);
-  while (other && *other && *other != suspect && is_proxy(netlink, link, s.wish.ip, **other, wait_ms)) {
+  while (other && *other && *other != suspect) {
+    const auto proxy = is_proxy(netlink, link, s.wish.ip, **other, wait_ms);
+    if (!proxy) {
+      offer_obstacle(s, *other);
+      return fail(Errc::kConflict,
+                  "{} may be in use by the gateway with hardware address {}, which may be a member: {}",
+                  to_string(s.wish.ip), to_string(**other), proxy.error().message);
+    }
+    if (!*proxy) break;
     say(fmt::format("the gateway {} answers for {}, which is no conflict", to_string(**other),
                     to_string(s.wish.ip)));
     proxies.insert(**other);

@@ -1,6 +1,7 @@
 #include "agents/ipaddr/proxy.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 #include <set>
 
@@ -54,27 +55,34 @@ class Inquiry {
   std::map<Address, std::set<Mac>> answers_;
 };
 
-// The ring addresses, each with its member's position in the node list. A remote node knows none.
-std::map<Address, unsigned> ring_addresses() {
+using RingAddresses = std::map<Address, unsigned>;  // Each with its member's position in the node list.
+
+// Those of all members, because one that is missing would be taken for a proxy. A remote node knows none.
+Result<RingAddresses> ring_addresses() {
   constexpr std::string_view kPrefix = "nodelist.node.";
-  std::map<Address, unsigned> members;
+  RingAddresses members;
+  if (std::getenv("SYSTOLE_REMOTE_NODE") != nullptr) return members;
   const auto shown = run_program({.words = {"corosync-cmapctl", std::string(kPrefix)},
                                   .capture = ProgramCall::Capture::kMerged,
                                   .timeout = Seconds(5)});
-  if (!shown) return members;
+  if (!shown) return fail(shown.error());
   for (const std::string& line : split(shown->output, "\n")) {
     const std::vector<std::string> words = split(line);  // nodelist.node.0.ring0_addr (str) = 192.0.2.1
     if (words.size() != 4 || !words[0].starts_with(kPrefix) || !words[0].ends_with("_addr")) continue;
-    for (const SocketAddress& each : resolve(words[3]).value_or(std::vector<SocketAddress>()))
+    const auto found = resolve(words[3]).value_or(std::vector<SocketAddress>());
+    if (found.empty()) return fail(Errc::kNotFound, "the ring's name {} does not resolve", words[3]);
+    for (const SocketAddress& each : found)
       members[each.address()] = leading_number<unsigned>(words[0].substr(kPrefix.size()));
   }
+  if (shown->code != 0 || members.empty())
+    return fail(Errc::kIo, "corosync-cmapctl did not list the members");
   return members;
 }
 
 // A member answers for its own ring addresses. A proxy answers for those of several members, which include
 // this node, or for none, or beside their owners.
-bool is_member(Inquiry& inquiry, const Address& gateway, const Mac& mac, int wait_ms) {
-  const std::map<Address, unsigned> members = ring_addresses();
+bool is_member(Inquiry& inquiry, const RingAddresses& members, const Address& gateway, const Mac& mac,
+               int wait_ms) {
   if (members.empty()) return false;
   if (members.contains(gateway)) return true;
   for (const auto& [address, member] : members) inquiry.ask(address);
@@ -93,7 +101,8 @@ bool is_member(Inquiry& inquiry, const Address& gateway, const Mac& mac, int wai
 
 }  // namespace
 
-bool is_proxy(Netlink& netlink, const Link& link, const Address& address, const Mac& mac, int wait_ms) {
+Result<bool> is_proxy(Netlink& netlink, const Link& link, const Address& address, const Mac& mac,
+                      int wait_ms) {
   const std::set<Address> gateways = netlink.gateways(link.index).value_or(std::set<Address>());
   if (gateways.empty() || gateways.contains(address)) return false;  // A gateway does have its own address.
   Inquiry inquiry(link);
@@ -104,7 +113,9 @@ bool is_proxy(Netlink& netlink, const Link& link, const Address& address, const 
     return std::ranges::any_of(gateways, has_mac) || std::ranges::none_of(gateways, is_silent);
   });
   const auto gateway = std::ranges::find_if(gateways, has_mac);
-  return gateway != gateways.end() && !is_member(inquiry, *gateway, mac, wait_ms);
+  if (gateway == gateways.end()) return false;
+  return ring_addresses().transform(
+      [&](const RingAddresses& members) { return !is_member(inquiry, members, *gateway, mac, wait_ms); });
 }
 
 }  // namespace systole::agents

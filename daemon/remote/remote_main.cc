@@ -53,11 +53,18 @@ controller::RemoteNode::Size size_of_answer(const ipc::Request& request) {
   return cib::is_attribute_query(query) ? kSmall : kAny;
 }
 
+// An agent must be able to tell a remote node from a member whose daemon does not answer.
+lrmd::Environment remote_environment() {
+  lrmd::Environment environment = process_environment();
+  environment["SYSTOLE_REMOTE_NODE"] = "1";
+  return environment;
+}
+
 class RemoteDaemon {
  public:
   RemoteDaemon(const Paths& paths, Files& files, const Logger& log, lrmd::HelperHandle helper)
       : log_(log),
-        environment_(paths, process_environment(), log.named("lrmd")),
+        environment_(paths, remote_environment(), log.named("lrmd")),
         helper_(runtime_, helper,
                 [this] {
                   log_.critical(

@@ -3,20 +3,26 @@
 import contextlib
 import json
 import os
+import pathlib
 import time
 
-from lab.clusters.routed import (ANYCAST, DESCRIPTION, MOVING, NODES, PATIENCE, STAND_INS, install_daemons,
-                                 routed_site)
+from lab.cluster_view import Cluster
+from lab.clusters import remote_site
+from lab.clusters.routed import (ANYCAST, DESCRIPTION, MOVING, NODES, PATIENCE, STAND_INS, SYSTOLED,
+                                 install_daemons, routed_site)
 from lab.harness import expect, main, switched_off, wait_for
+from lab.roll.bed import systemd_layer
 
 # What a router's restart could move would have moved by then: the dampening, and a monitor.
 QUIET = 13
 
 
 @contextlib.contextmanager
-def site_by_the_guide(suite, daemon):
+def site_by_the_guide(suite, daemon, systemd):
     install_daemons()
-    with suite.laboratory(len(NODES), **DESCRIPTION) as lab, routed_site(lab, daemon) as site:
+    with (systemd_layer() as layer,
+          suite.laboratory(len(NODES), **DESCRIPTION, layers=[layer] if systemd else []) as lab,
+          routed_site(lab, daemon, "/usr/bin/systemctl boot" if systemd else SYSTOLED) as site):
         with suite.step(f"{daemon}: the guide gives three nodes in three subnets their sessions"):
             site.start()
             site.follow("Watch the sessions")
@@ -140,12 +146,70 @@ def lost_sessions(suite, site):
         restart_routing_daemon(site, left)
         site.wait_served(ANYCAST, *NODES)
         site.settle()
-    with suite.step("health fails if a routing daemon does not export the addresses"):
+
+
+def wrong_export(suite, site):
+    with suite.step("health fails if a routing daemon exports other addresses in the place of those that its node holds"):
+        holder, decoys = site.holder(), ("10.99.0.8", "10.99.0.5", "fd99::8", "fd99::5")
+        time.sleep(QUIET)
+        expect([each["grade"] for each in routing_findings(site)] == ["ok", "ok"], routing_findings(site))
         conf = "/etc/bird/bird.conf" if site.daemon == "BIRD" else "/etc/frr/frr.conf"
-        site.shell(holder, f"sed -i s/routed0/routed9/ {conf}")
+        site.shell(holder, "\n".join([f"sed -i s/routed0/routed9/ {conf}", "ip link add routed9 up type bridge",
+                                      *(f"ip address add {each} dev routed9" for each in decoys)]))
         kill_routing_daemon(site, holder)
         restart_routing_daemon(site, holder)
-        wait_finding(site, "wrong", holder, "do not announce all its IPv4 addresses")
+        wait_for(lambda: all(site.routes(each) == [holder] for each in decoys), PATIENCE, "routes to the other addresses", 0.3)
+        site.settle()
+        time.sleep(QUIET)  # What the agent found during the restart has been replaced by then.
+        for family in ("IPv4", "IPv6"):
+            wait_finding(site, "wrong", holder, f"do not announce all its {family} addresses")
+        expect(not switched_off(site.lab), site.lab.events())
+
+
+def maintenance(suite, site):
+    holder, before = site.holder(), starts_and_stops(site)
+    with suite.step("maintenance leaves the addresses announced, and health says that it checks no sessions"):
+        with site.connecting(MOVING[0], 0.9) as attempts:
+            site.shell("n1", "crm -w maintenance on")
+            for node in NODES:
+                wait_finding(site, "note", node, "not checked during maintenance")
+            expect("ok" not in [each["grade"] for each in routing_findings(site)], routing_findings(site))
+            site.shell("n1", "crm -w maintenance off")
+            site.settle()
+        expect(attempts and all(each.connected for each in attempts), "connections are lost")
+        site.wait_served(ANYCAST, *NODES)
+        expect(starts_and_stops(site) == before, starts_and_stops(site))
+    with suite.step("a session that is lost during maintenance moves the group only afterwards"):
+        site.shell("n1", "crm -w maintenance on")
+        site.ask_router(f"disable {holder}_ipv4")
+        time.sleep(QUIET)
+        expect(starts_and_stops(site) == before, starts_and_stops(site))
+        site.shell("n1", "crm -w maintenance off")
+        left, holder = holder, site.holder(holder)
+        site.ask_router(f"enable {left}_ipv4")
+        site.settle()
+    with suite.step("the holder's standby moves the group, and its return moves nothing"):
+        site.shell("n1", f"crm -w node standby {holder}")
+        left, holder = holder, site.holder(holder)
+        site.wait_sessions(None, left)
+        site.shell("n1", f"crm -w node online {left}")
+        site.settle()
+        site.wait_served(ANYCAST, *NODES)
+        site.wait_served(MOVING, holder)
+
+
+def rolled(suite, site):
+    with suite.step("a roll takes a node out only when it announces nothing, and the others are known to have sessions"):
+        # Each node records what it holds, and the sessions of the other two.
+        look = ("ip -o address show scope global | grep -E 'routed0|withdrawn0' >>/run/lab/held\n"
+                "for n in n1 n2 n3; do [ $n = $(uname -n) ] || ssh $n crm_attribute -l reboot -n bgp-ipv4 -Gq; done >>/run/lab/known")
+        done = site.lab.exec("n1", "crm", "cluster", "roll", "--prove", "0", "--run", look, timeout=4 * PATIENCE)
+        expect(done.returncode == 0, done.stdout + done.stderr)
+        held, known = (pathlib.Path(site.lab.shared(name)).read_text() for name in ("held", "known"))
+        expect(not held and known.split() == ["1"] * 6, f"{held}\n{known}")
+        site.settle()
+        site.holder()
+        site.wait_served(ANYCAST, *NODES)
         expect(not switched_off(site.lab), site.lab.events())
 
 
@@ -189,11 +253,11 @@ def lost_nodes(suite, site):
             site.wait_served(MOVING, holder)
 
 
-def follow_guide(suite, daemon, *parts):
+def follow_guide(suite, daemon, *parts, systemd=False):
     if os.geteuid() != 0:
         suite.skip(f"the guide with {daemon}", "the routing daemons need root")
         return
-    with site_by_the_guide(suite, daemon) as site:
+    with site_by_the_guide(suite, daemon, systemd) as site:
         for part in (start_services, *parts):
             part(suite, site)
 
@@ -206,6 +270,62 @@ def frr(suite):
     follow_guide(suite, "FRR", planned_stops, failed_programs, lost_sessions)
 
 
+def location_rules(suite):
+    addresses = "".join(f"primitive {name} ocf:systole:IPaddr2 params ip=10.99.0.{number} routed=true\n"
+                        for number, name in enumerate(("one", "two"), 1))
+    base = ("node 1: n1\nproperty stonith-enabled=false stop-all-resources=true enable-startup-probes=false\n"
+            f"{addresses}primitive bgp ocf:systole:bgp\nclone sessions bgp\n"
+            "primitive app ocf:pacemaker:Dummy\nprimitive db ocf:pacemaker:Stateful\n")
+    rule = "location rule-{0} {0} rule 10000: bgp-ipv4 gt 0".format
+    with suite.laboratory(1) as lab, suite.step("health names each address that no rule takes off a node without a session"):
+        Cluster(lab).wait_online("n1")
+        for staying, *lines in (
+                ("one two",), ("two", rule("one")), ("", rule("one"), rule("two")), ("one two", rule("app")),
+                ("one two", rule("one").replace("ipv4", "ipv6")),
+                ("two", "group g app one", rule("g")), ("two", "group g app one", rule("app")), ("one", "group g one two"),
+                ("", "location all /^(one|two)$/ rule 10000: bgp-ipv4 gt 0"), ("", "tag both one two", rule("both")),
+                ("two", "colocation c inf: one app", rule("app")), ("two", "colocation c inf: app one", rule("app")),
+                ("", "colocation c inf: one app", "colocation d inf: two app", rule("one")),
+                ("two", "colocation c -inf: two one", rule("one")),
+                ("two", "colocation c inf: one sessions", "colocation d inf: two sessions", rule("one")),
+                ("", "clone dbs db meta promotable=true", "colocation c inf: one dbs:Promoted",
+                 "colocation d inf: two dbs:Promoted", rule("one"))):
+            lab.write("n1", "/srv/rules", base + "\n".join(lines))
+            lab.exec("n1", "crm", "-F", "configure", "load", "replace", "/srv/rules", check=True)
+            said = lab.exec("n1", "crm", "cluster", "health", "--skip=host,failover", "--output-as=json").stdout
+            named = [each["object"] for each in json.loads(said)["findings"] if "no location rule" in each["text"]]
+            expect(sorted(named) == staying.split(), f"{lines}: {named}")
+
+
+def remote_node_behind_proxy(suite):
+    with suite.laboratory(1, remotes=1) as lab:
+        if lab.loopback:
+            suite.skip("a remote node behind a proxy", "this host permits no network namespaces")
+            return
+        with suite.step("a remote node, which knows no members, starts an address for which its gateway answers"):
+            site = remote_site.Site(lab)
+            site.start_remote("r1")
+            site.shell("host", "ip route add local 10.77.0.100 dev lo")
+            site.shell("r1", "ip route add default via 10.77.0.200")
+            site.cluster.load("n1", "property stonith-enabled=false", "primitive r1 ocf:pacemaker:remote",
+                              "primitive vip ocf:systole:IPaddr2 params ip=10.77.0.100 nic=eth0 conflict_check=200",
+                              "location far vip -inf: n1")
+            site.settled("vip", "r1")
+            wait_for(lambda: "which is no conflict" in lab.log("r1") + lab.log("n1"), 10, "the gateway's answer in the log", 0.2)
+
+
+def bird_wrong_export(suite):
+    follow_guide(suite, "BIRD", wrong_export)
+
+
+def frr_wrong_export(suite):
+    follow_guide(suite, "FRR", wrong_export)
+
+
+def planned_work(suite):
+    follow_guide(suite, "BIRD", rolled, maintenance, systemd=True)
+
+
 def bird_lost_nodes(suite):
     follow_guide(suite, "BIRD", lost_nodes)
 
@@ -215,4 +335,5 @@ def frr_lost_nodes(suite):
 
 
 if __name__ == "__main__":
-    main("routed", bird, frr, bird_lost_nodes, frr_lost_nodes)
+    main("routed", location_rules, remote_node_behind_proxy, bird, frr, bird_wrong_export, frr_wrong_export, planned_work,
+         bird_lost_nodes, frr_lost_nodes)

@@ -47,9 +47,9 @@ def obstacles(suite, pair):
 
 
 def proxies(suite, pair):
-    def start(address):
+    def start(address, before=""):
         """The MAC address for which the agent refuses the address on n1, if it does."""
-        said = pair.shell("n1", f"export OCF_RESKEY_ip={address} OCF_RESKEY_nic=eth0 OCF_RESKEY_conflict_check=200\n"
+        said = pair.shell("n1", f"{before}\nexport OCF_RESKEY_ip={address} OCF_RESKEY_nic=eth0 OCF_RESKEY_conflict_check=200\n"
                                 f"{LAB_AGENTS}/systole/IPaddr2 start 2>&1 && echo started; {LAB_AGENTS}/systole/IPaddr2 stop")
         return "" if said.endswith("started\n") else re.search("with hardware address ([0-9a-f:]{17})", said)[1]
 
@@ -80,6 +80,14 @@ def proxies(suite, pair):
         pair.shell("host", "ip link set eth0 down")
         pair.shell("n1", "ip route replace default via 10.77.0.2")
         expect(both() == {mac["n2"]}, both())
+    with suite.step("it is also refused if the members cannot be listed, or the name of one does not resolve"):
+        listed = "echo 'nodelist.node.0.ring0_addr (str) = 10.77.1.1'"
+        unresolved = "echo 'nodelist.node.1.ring0_addr (str) = n2..invalid'"  # No name server is asked for it.
+        for script in ("exit 1", "true", f"{listed}; exit 1", f"{listed}; {unresolved}"):
+            pair.lab.write("n1", "/srv/corosync-cmapctl", f"#!/bin/sh\n{script}\n", 0o755)
+            expect(start("10.77.0.101", "PATH=/srv:$PATH") == mac["n2"], f"the address is up twice after: {script}")
+    with suite.step("only a remote node does without the members"):
+        expect(start("10.77.0.101", "export PATH=/srv:$PATH SYSTOLE_REMOTE_NODE=1") == "", "the address is refused")
 
 
 def recovery(suite):

@@ -4,12 +4,15 @@
 
 #include <map>
 #include <set>
+#include <utility>
 
 #include "base/net/address.h"
 #include "base/text.h"
+#include "cib/document/references.h"
 #include "cib/document/values.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
+#include "pengine/config/configuration.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -110,11 +113,58 @@ std::string why_unwatched(const pengine::NodeStatus& node, const std::vector<Rou
   return std::ranges::any_of(families, holds) ? "because ocf:systole:bgp does not run there" : "";
 }
 
-bool is_read_by_rule(const cib::Document& document, const std::string& attribute) {
-  return document.section("constraints").find_node([&](pugi::xml_node part) {
-    return attribute == part.attribute("attribute").value() ||
-           attribute == part.attribute("score-attribute").value();
-  });
+bool reads_attribute(pugi::xml_node part, const std::string& attribute, cib::References& references,
+                     std::set<pugi::xml_node>& seen) {
+  part = references.resolve(part);
+  if (!part || !seen.insert(part).second) return false;
+  if (attribute == part.attribute("attribute").value() ||
+      attribute == part.attribute("score-attribute").value())
+    return true;
+  for (const pugi::xml_node child : part.children())
+    if (reads_attribute(child, attribute, references, seen)) return true;
+  return false;
+}
+
+// The outermost resources that a location rule on the attribute moves: those that it names, what is colocated
+// with them, and what they draw along.
+std::set<pengine::engine::ResourceId> moved_by_rules(const cib::Document& document,
+                                                     const pengine::engine::Configuration& config,
+                                                     const std::string& attribute) {
+  cib::References references;
+  Names constraints;
+  for (const pugi::xml_node location : document.section("constraints").children("rsc_location"))
+    if (std::set<pugi::xml_node> seen; reads_attribute(location, attribute, references, seen))
+      constraints.insert(location.attribute("id").value());
+  std::set<pengine::engine::ResourceId> moved;
+  for (const auto& location : config.locations)
+    if (constraints.contains(location.id)) moved.insert(config[location.resource].top);
+  for (std::size_t known = 0; std::exchange(known, moved.size()) != moved.size();)
+    for (const auto& colocation : config.colocations) {
+      if (colocation.score < 0 || !colocation.attribute.empty()) continue;
+      const auto dependent = config[colocation.dependent].top, primary = config[colocation.primary].top;
+      if (moved.contains(primary)) moved.insert(dependent);
+      // A clone stays on all its nodes, so only its promoted role can be drawn along.
+      const bool follows =
+          !config.definition(primary).cloned || colocation.primary_role == pengine::engine::Role::kPromoted;
+      if (moved.contains(dependent) && colocation.influence && follows) moved.insert(primary);
+    }
+  return moved;
+}
+
+// One note for each group or single address that no rule takes off a node without a session.
+void add_rule_findings(const cib::Document& document, const pengine::engine::Configuration& config,
+                       const RoutedFamily& family, Findings& findings) {
+  const auto moved = moved_by_rules(document, config, family.attribute());
+  std::map<std::string, Names> staying;  // By outermost resource.
+  for (const std::string& address : family.moving)
+    if (const auto id = config.find_resource(address); id && !moved.contains(config[id].top))
+      staying[config[config[id].top].id].insert(address);
+  for (const auto& [top, addresses] : staying)
+    findings.push_back(no_route(
+        Finding::Grade::kNote, *addresses.begin(),
+        fmt::format("no location rule for {} reads {}, so {} would stay on a node without a BGP session", top,
+                    family.attribute(), routed_names(addresses)),
+        fmt::format("crm configure location {0}-{1} {0} rule 10000: {1} gt 0", top, family.attribute())));
 }
 
 bool awaits_sessions(const pengine::NodeStatus& node, const RoutedFamily& family) {
@@ -161,14 +211,8 @@ Findings routed_address_findings(const cib::Document& document, const pengine::C
     findings.push_back({kGood, "routing",
                         printable(fmt::format("BGP sessions for {}: {}", title, fmt::join(nodes, ", "))),
                         ""});
-  for (const RoutedFamily& family : families)
-    if (!family.moving.empty() && !is_read_by_rule(document, family.attribute()))
-      findings.push_back(
-          no_route(kNote, *family.moving.begin(),
-                   fmt::format("no location rule reads {}, so {} would stay on a node without a BGP session",
-                               family.attribute(), routed_names(family.moving)),
-                   fmt::format("crm configure location {0}-routed {0} rule 10000: {1} gt 0",
-                               *family.moving.begin(), family.attribute())));
+  const auto config = pengine::engine::read_configuration(document, status.now);
+  for (const RoutedFamily& family : families) add_rule_findings(document, config, family, findings);
   return findings;
 }
 

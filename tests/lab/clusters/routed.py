@@ -23,6 +23,7 @@ from lab.paths import ROOT
 DAEMONS = ("BIRD", "FRR")
 NODES = ("n1", "n2", "n3")
 PATIENCE = 90
+SYSTOLED = f"{LAB_BIN}/systoled"
 BFD_DETECTION = 0.9
 PACE = 0.005
 MOVING, ANYCAST = ("10.99.0.80", "fd99::80"), ("10.99.0.53", "fd99::53")
@@ -55,8 +56,10 @@ if mkdir /run/booted 2>/dev/null; then
   mkdir -p /usr/share/doc/systole/examples
   cp /srv/routed-*.conf /usr/share/doc/systole/examples
   sh -e /srv/guide
+  hosts=$(sed -E 's/^10.77.0.2\\b/10.77.1.2/; s/^10.77.0.3\\b/10.77.2.3/' /etc/hosts)
+  echo "$hosts" >/etc/hosts
 fi
-exec {bin}/systoled
+exec {first}
 """
 _ROUTER = """router id 10.77.0.200;
 log stderr all;
@@ -87,9 +90,10 @@ class Attempt:
 
 
 class Site:
-    def __init__(self, lab: Lab, daemon: str, children: contextlib.ExitStack) -> None:
+    def __init__(self, lab: Lab, daemon: str, children: contextlib.ExitStack, first_program: str) -> None:
         self.lab, self.daemon, self.children, self.cluster = lab, daemon, children, Cluster(lab, every=0.2)
         self.router: subprocess.Popen[bytes] | None = None
+        self.first_program = first_program
         self.client = 0  # A process in the client's network namespace.
 
     def shell(self, node: str, command: str) -> str:
@@ -124,7 +128,7 @@ class Site:
                              ("2001:db8:1::1", f"fd77:{net}::200")):
             names = names.replace(example, own)
         lab.write(node, "/srv/guide", STAND_INS + names + guide_blocks(self.daemon)[0])
-        lab.write(node, "/srv/boot", _BOOT.format(net=net, bin=LAB_BIN), 0o755)
+        lab.write(node, "/srv/boot", _BOOT.format(net=net, first=self.first_program), 0o755)
         lab.write(node, "/srv/app", _SERVER.format(PORTS[MOVING[0]]), 0o755)
         lab.write(node, "/srv/cache", _SERVER.format(PORTS[ANYCAST[0]]), 0o755)
 
@@ -173,7 +177,8 @@ class Site:
     def follow(self, heading: str, block: int = 0) -> str:
         return self.shell("n1", guide_blocks(heading)[block])
 
-    def wait_sessions(self, count: str, *nodes: str, families: tuple[str, ...] = ("ipv4", "ipv6"), asking: str = "n1") -> None:
+    def wait_sessions(self, count: str | None, *nodes: str, families: tuple[str, ...] = ("ipv4", "ipv6"),
+                      asking: str = "n1") -> None:
         """Until the CIB has that number, which is after the dampening."""
         def counts() -> set[str | None]:
             root = self.cluster.view(asking).root
@@ -260,10 +265,10 @@ class Site:
 
 
 @contextlib.contextmanager
-def routed_site(lab: Lab, daemon: str) -> Iterator[Site]:
+def routed_site(lab: Lab, daemon: str, first_program: str = SYSTOLED) -> Iterator[Site]:
     """For a lab of DESCRIPTION. The nodes are not started yet."""
     with contextlib.ExitStack() as children:
-        site = Site(lab, daemon, children)
+        site = Site(lab, daemon, children, first_program)
         site.prepare()
         yield site
 
