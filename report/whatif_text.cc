@@ -76,12 +76,11 @@ std::string what_if_text(const WhatIf& w, bool all) {
     text += fmt::format("\nFailing again and again now, which may go on: {}\n", joined(w.failing));
   if (!w.dead_ends.empty()) text += "\nDead ends:\n";
   for (const std::string& end : w.dead_ends) text += fmt::format("  * {}\n", end);
-  text += fmt::format(
-      "\n{}\n", stopped == 0
-                    ? (w.still_down.empty() && w.failing.empty() ? "Every service that ran runs again."
-                                                                 : "Every service that works now runs again.")
-                    : fmt::format("{} service{} not survive.", stopped, stopped == 1 ? " does" : "s do"));
-  return text;
+  if (stopped > 0)
+    return text + fmt::format("\n{} service{} not survive.\n", stopped, stopped == 1 ? " does" : "s do");
+  return text + fmt::format("\nEvery service that {} runs again{}.\n",
+                            w.still_down.empty() && w.failing.empty() ? "ran" : "works now",
+                            w.dead_ends.empty() ? "" : ", but not all is well: see the dead ends");
 }
 
 void what_if_tree(const WhatIf& w, pugi::xml_node parent) {

@@ -16,6 +16,7 @@
 #include "pengine/analysis/replication_scores.h"
 #include "pengine/analysis/standby/arrivals.h"
 #include "pengine/analysis/standby/mariadb.h"
+#include "pengine/analysis/standby/routes.h"
 #include "pengine/analysis/vrrp/attributes.h"
 #include "pengine/analysis/whatif_events.h"
 #include "pengine/observed/history.h"
@@ -633,6 +634,10 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   out.settled = s.settled;
   out.end = std::make_shared<const cib::Document>(std::move(s.document));
   explain_arrivals(present.memory, out);
+  for (UnroutedArrival& each : unrouted_arrivals(*out.end, now, arrivals_of(out.steps)))
+    if (const Service* service = find_service(after, each.resource);
+        service != nullptr && std::ranges::contains(service->nodes, each.node))
+      out.dead_ends.push_back(std::move(each.problem));
   return out;
 }
 

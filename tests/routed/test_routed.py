@@ -149,21 +149,71 @@ def lost_sessions(suite, site):
 
 
 def wrong_export(suite, site):
-    with suite.step("health fails if a routing daemon exports other addresses in the place of those that its node holds"):
-        holder, decoys = site.holder(), ("10.99.0.8", "10.99.0.5", "fd99::8", "fd99::5")
-        time.sleep(QUIET)
-        expect([each["grade"] for each in routing_findings(site)] == ["ok", "ok"], routing_findings(site))
+    holder, decoys = site.holder(), ("10.99.0.8", "10.99.0.5", "fd99::8", "fd99::5")
+    with suite.step("health fails if one of the held addresses is not announced, and the others stay"):
+        site.shell(holder, "ip address add 10.99.0.6/31 dev routed0")  # The examples export only /32.
+        wait_finding(site, "wrong", holder, "do not announce all its IPv4 addresses")
+        site.shell(holder, "ip address delete 10.99.0.6/31 dev routed0")
+        wait_for(lambda: [each["grade"] for each in routing_findings(site)] == ["ok", "ok"], PATIENCE, "good health", 1,
+                 lambda: str(routing_findings(site)))
+        site.wait_served(MOVING, holder)
+    with suite.step("a holder whose routing daemon exports as many other addresses in the place of its own gives the group away"):
         conf = "/etc/bird/bird.conf" if site.daemon == "BIRD" else "/etc/frr/frr.conf"
         site.shell(holder, "\n".join([f"sed -i s/routed0/routed9/ {conf}", "ip link add routed9 up type bridge",
                                       *(f"ip address add {each} dev routed9" for each in decoys)]))
         kill_routing_daemon(site, holder)
         restart_routing_daemon(site, holder)
         wait_for(lambda: all(site.routes(each) == [holder] for each in decoys), PATIENCE, "routes to the other addresses", 0.3)
-        site.settle()
-        time.sleep(QUIET)  # What the agent found during the restart has been replaced by then.
+        site.holder(holder)
         for family in ("IPv4", "IPv6"):
-            wait_finding(site, "wrong", holder, f"do not announce all its {family} addresses")
+            wait_finding(site, "wrong", holder, f"announced none of its {family} addresses")
         expect(not switched_off(site.lab), site.lab.events())
+
+
+def no_export(suite, site):
+    def warned(command, node):
+        done = site.lab.exec("n1", "sh", "-c", command, timeout=PATIENCE)
+        return all(f"no client will reach app-ip{version} on {node}" in done.stdout + done.stderr for version in (4, 6))
+
+    site.shell("n1", "crm -w resource stop caches")
+    first = site.holder()
+    with suite.step("a holder that exports nothing gives the group away, and is not trusted when it holds nothing"):
+        site.shell(first, "birdc disable routed")
+        holder = site.holder(first)
+        wait_finding(site, "wrong", first, "when it last held one")
+    spare, = set(NODES) - {first, holder}
+    with suite.step("what-if and the check before a move or a standby name a node that could not announce the addresses"):
+        expect(not any(warned(f"crm whatif '{holder} dies'", node) for node in NODES), "a node with sessions is named")
+        site.ask_router(f'disable "{spare}_*"')
+        site.wait_sessions("0", spare)
+        for event in ("dies", "standby"):
+            said = site.shell("n1", f"crm whatif '{holder} {event}'")
+            expect("no client will reach app-ip6" in said and "see the dead ends" in said, said)
+        expect(warned(f"crm -w resource move shop {spare}", spare), "the move has no warning")
+        expect(not warned("crm -w resource clear shop", holder), "the way back has a warning")
+        site.wait_served(MOVING, holder)
+        expect(warned(f"crm -w node standby {holder}", ""), "the standby has no warning")
+        site.shell("n1", f"crm -w node online {holder}")
+        site.ask_router(f'enable "{spare}_*"')
+        site.wait_sessions("1", holder, spare)
+    with suite.step("if no node exports, the group tries each once, and then stays"):
+        for node in (holder, spare):
+            site.shell(node, "birdc disable routed")
+        site.wait_sessions("0", *NODES)
+        site.cluster.idle("n1")
+        before = starts_and_stops(site)
+        time.sleep(QUIET + 4)
+        expect(starts_and_stops(site) == before, starts_and_stops(site))
+    with suite.step("after the repair, the holder counts again by itself, and the others after the restart that health advises"):
+        holder, = site.cluster.holders(MOVING[0])
+        for node in NODES:
+            site.shell(node, "birdc enable routed")
+        site.wait_sessions("1", holder)
+        for each in routing_findings(site):
+            if each["grade"] == "wrong" and "IPv4" in each["text"]:
+                site.shell("n1", each["remedy"].split("then run: ")[1])
+        site.settle()
+        site.wait_served(MOVING, holder)
 
 
 def maintenance(suite, site):
@@ -322,6 +372,10 @@ def frr_wrong_export(suite):
     follow_guide(suite, "FRR", wrong_export)
 
 
+def bird_no_export(suite):
+    follow_guide(suite, "BIRD", no_export)
+
+
 def planned_work(suite):
     follow_guide(suite, "BIRD", rolled, maintenance, systemd=True)
 
@@ -335,5 +389,5 @@ def frr_lost_nodes(suite):
 
 
 if __name__ == "__main__":
-    main("routed", location_rules, remote_node_behind_proxy, bird, frr, bird_wrong_export, frr_wrong_export, planned_work,
-         bird_lost_nodes, frr_lost_nodes)
+    main("routed", location_rules, remote_node_behind_proxy, bird, frr, bird_wrong_export, frr_wrong_export, bird_no_export,
+         planned_work, bird_lost_nodes, frr_lost_nodes)

@@ -6,12 +6,11 @@
 #include <set>
 #include <utility>
 
-#include "base/net/address.h"
 #include "base/text.h"
 #include "cib/document/references.h"
-#include "cib/document/values.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
+#include "pengine/analysis/standby/routes.h"
 #include "pengine/config/configuration.h"
 #include "report/format/output.h"
 
@@ -34,11 +33,10 @@ std::vector<RoutedFamily> routed_families(const cib::Document& document, LocalTi
   std::vector<RoutedFamily> families{{"IPv4", "ipv4"}, {"IPv6", "ipv6"}};
   cib::rules::Resolver resolver(document.root(), now);
   for (const pugi::xml_node primitive : cib::primitives_in(document.section("resources"))) {
-    if (std::string_view(resolver.definition(primitive).attribute("type").value()) != "IPaddr2") continue;
-    const auto parameters = resolver.parameters(primitive, "");
-    const auto address = parse_ip(parameters.get("ip"));
-    if (!address || !cib::is_true(parameters.get("routed"))) continue;
-    RoutedFamily& family = families[address->v6() ? 1 : 0];
+    const auto found =
+        std::ranges::find(families, pengine::routed_family(resolver, primitive), &RoutedFamily::key);
+    if (found == families.end()) continue;
+    RoutedFamily& family = *found;
     family.resources.insert(primitive.attribute("id").value());
     if (!primitive.select_node("ancestor::clone")) family.moving.insert(primitive.attribute("id").value());
   }
@@ -52,7 +50,7 @@ struct RoutedPlaces {
     for (const pengine::ResourceStatus& top : status.resources)
       for (const pengine::ResourceStatus* each : top.primitives()) {
         const bool watches = each->agent == "ocf:systole:bgp";
-        has_watcher |= watches;
+        if (watches) watcher = top.id;
         for (const std::string& node : each->nodes) {
           active[node].emplace(cib::without_instance(each->id));
           // Maintenance ends the monitors, and the attributes keep their last values.
@@ -71,7 +69,7 @@ struct RoutedPlaces {
     return found;
   }
 
-  bool has_watcher = false;
+  std::string watcher;  // The clone of ocf:systole:bgp. Empty if there is none.
   Names watched, paused;
   std::map<std::string, Names> active;
 };
@@ -86,7 +84,22 @@ std::string routed_names(const Names& names) { return fmt::format("{}", fmt::joi
 void add_node_findings(const pengine::NodeStatus& node, const RoutedFamily& family,
                        const RoutedPlaces& places, Findings& findings) {
   const std::string held = routed_names(places.held(node, family));
-  if (node.attributes.get(family.attribute()) == "0") {
+  const bool counts_none = node.attributes.get(family.attribute()) == "0";
+  const bool is_unannounced = node.attributes.get("bgp-unannounced").contains(family.key);
+  if (counts_none && is_unannounced) {
+    findings.push_back(no_route(
+        Finding::Grade::kWrong, node.name,
+        held.empty()
+            ? fmt::format("the BGP sessions of {} announced none of its {} addresses when it last held one",
+                          node.name, family.title)
+            : fmt::format(
+                  "the BGP sessions of {} announced none of its {} addresses, so no client reaches {} there",
+                  node.name, family.title, held),
+        fmt::format("let its routing daemon export the addresses of the interface routed0; if {0} holds "
+                    "none, then run: "
+                    "crm_resource --restart -r {1} -N {0}",
+                    node.name, places.watcher)));
+  } else if (counts_none) {
     findings.push_back(no_route(
         Finding::Grade::kWrong, node.name,
         fmt::format("{} has no BGP session for {}, so {}", node.name, family.title,
@@ -95,7 +108,7 @@ void add_node_findings(const pengine::NodeStatus& node, const RoutedFamily& fami
         fmt::format("look at the router, and at the routing daemon on {}: birdc show protocols, or vtysh -c "
                     "'show bgp summary'",
                     node.name)));
-  } else if (!held.empty() && node.attributes.get("bgp-unannounced").contains(family.key)) {
+  } else if (!held.empty() && is_unannounced) {
     findings.push_back(
         no_route(Finding::Grade::kWrong, node.name,
                  fmt::format("{} holds {}, but its BGP sessions do not announce all its {} addresses",
@@ -182,7 +195,7 @@ Findings routed_address_findings(const cib::Document& document, const pengine::C
   const std::vector<RoutedFamily> families = routed_families(document, status.now);
   if (families.empty()) return {};
   const RoutedPlaces places(status);
-  if (!places.has_watcher)
+  if (places.watcher.empty())
     return {no_route(kNote, "", "nothing checks that the nodes can announce their routed addresses",
                      "add a clone of ocf:systole:bgp")};
   Findings findings;

@@ -6,6 +6,7 @@
 
 #include "admin/findings/planned_work.h"
 #include "base/unix_time.h"
+#include "pengine/analysis/standby/routes.h"
 #include "pengine/analysis/standby/takeovers.h"
 #include "report/format/output.h"
 
@@ -130,9 +131,16 @@ Findings server_copy_findings(const cib::Document& document, LocalTime now, cons
 
 Findings arrival_findings(const cib::Document& before, LocalTime now, const pengine::Arrivals& arrivals,
                           const pengine::Memory& memory) {
-  if (arrivals.empty() || (memory.drifts.empty() && memory.copies.empty())) return {};
-  const auto takeovers = takeovers_by_id(before, now);
+  if (arrivals.empty()) return {};
   Findings findings;
+  for (const pengine::UnroutedArrival& each : pengine::unrouted_arrivals(before, now, arrivals))
+    findings.push_back(
+        {Finding::Grade::kWrong, "routing", printable(each.problem),
+         printable(
+             fmt::format("repair the routing of {} first; crm cluster health says what it lacks", each.node)),
+         Finding::Kind::kNoRoute, each.node});
+  if (memory.drifts.empty() && memory.copies.empty()) return findings;
+  const auto takeovers = takeovers_by_id(before, now);
   for (const Drift& drift : memory.drifts) {
     const auto found = takeovers.find(drift.resource);
     if (found == takeovers.end() || drift.kind == Drift::Kind::kUnexamined ||
