@@ -86,13 +86,13 @@ def answers_on_file(suite):
             cib.run("crm_attribute", "-N", "n2", "-l", "reboot", "-n", "preempts-gateway", "-D")
             cib.run("crm", "explain", "gateway", says=["is to move to n1 after the delay of gateway-delay", "the delay off"])
             cib.run("crm", "whatif", "n2 dies", says=[back])
-        with suite.step("a tracker that fails for good moves an address that needs it, and one that restarts is named as a doubt"):
+        with suite.step("a tracker that fails for good moves an address that needs it, and one that restarts keeps its verdict"):
             cib.run("crm", "configure", "location", "strict", "gateway", "rule", "-inf:", "not_defined", "track-chk")
             cib.publish("n1", "preempts-gateway", "1")
             cib.simulate()
             cib.run("crm", "explain", "gateway", says=["runs on n1, and is to stay there"])
             cib.run("crm", "whatif", "chk fails for good on n1", says=[away])
-            cib.run("crm", "whatif", "chk fails on n1", says=["chk sets track-chk on n1 again"])
+            expect(ADDRESS not in cib.run("crm", "whatif", "chk fails on n1", says=["chk +restarts"]), "the address moves")
             expect(ADDRESS not in cib.run("crm", "whatif", "chk fails for good on n2"), "the holder is not concerned")
         with suite.step("the survey follows the tracker's attribute too"):
             cib.publish("n2", "track-chk", "0")
