@@ -58,6 +58,7 @@ bool RedisClone::lacks_threshold() const {
 
 std::string RedisClone::lacking_text() const {
   std::vector<std::string> words;
+  words.reserve(lacking.size());
   for (const Option& option : lacking) words.push_back(option.name + "=" + option.value);
   return join(words, " ");
 }

@@ -63,7 +63,7 @@ Result<std::uint64_t> lag_parameter(const Policy& policy) {
 }
 
 Result<std::string> sslmode_parameter() {
-  const std::string text = parameter("replication_sslmode");
+  std::string text = parameter("replication_sslmode");
   if (!text.empty() && !is_one_of(text, "disable allow prefer require verify-ca verify-full"))
     return fail(Errc::kInvalidArgument,
                 "the parameter replication_sslmode: '{}' is not disable, allow, prefer, require, verify-ca "

@@ -252,7 +252,8 @@ def rolled(suite, site):
     with suite.step("a roll takes a node out only when it announces nothing, and the others are known to have sessions"):
         # Each node records what it holds, and the sessions of the other two.
         look = ("ip -o address show scope global | grep -E 'routed0|withdrawn0' >>/run/lab/held\n"
-                "for n in n1 n2 n3; do [ $n = $(uname -n) ] || ssh $n crm_attribute -l reboot -n bgp-ipv4 -Gq; done >>/run/lab/known")
+                "for n in n1 n2 n3; do [ $n = $(uname -n) ] || ssh $n crm_attribute -l reboot -n bgp-ipv4 -Gq; "
+                "done >>/run/lab/known")
         done = site.lab.exec("n1", "crm", "cluster", "roll", "--prove", "0", "--run", look, timeout=4 * PATIENCE)
         expect(done.returncode == 0, done.stdout + done.stderr)
         held, known = (pathlib.Path(site.lab.shared(name)).read_text() for name in ("held", "known"))

@@ -31,7 +31,8 @@ start) touch $state; [ -e "$OCF_RESKEY_config" ] || uname -n >"$OCF_RESKEY_confi
 stop) rm -f $state ;;
 monitor) [ -e $state ] || exit 7 ;;
 validate-all) echo $OCF_RESOURCE_INSTANCE >>/srv/validated
-  [ ! -e /srv/unlicensed ] || { printf 'ocf-exit-reason:the licence %s has ended\\nline 1: hunter2\\n' "$OCF_RESKEY_key" >&2; exit 5; } ;;
+  [ -e /srv/unlicensed ] || exit 0
+  printf 'ocf-exit-reason:the licence %s has ended\\nline 1: hunter2\\n' "$OCF_RESKEY_key" >&2; exit 5 ;;
 esac
 """
 
@@ -138,7 +139,7 @@ def validation(suite, site):
         says("n1", "echo good >/srv/disk/app.conf")
         site.idle("n1")
         found = verdicts(site, "picky", "stored")
-        expect(found["picky", "n2"] == "partly examined" and found["user", "n2"] == "partly examined" and len(found) == 3, f"{found}")
+        expect(found["picky", "n2"] == found["user", "n2"] == "partly examined" and len(found) == 3, f"{found}")
         expect("user" not in says("n2", "cat /srv/validated"), "it was validated without its storage")
         says("n3", "test ! -e /srv/validated")
     with suite.step("a file that the agent has made at its first start stays its own"):
