@@ -74,6 +74,8 @@ std::string Scripts::command_of(const Statement& statement) {
     translation_.note(statement.place, "the command has shell syntax and is run by a shell");
     return command;
   }
+  // A line break must not pass for a blank. The writer of the result refuses it.
+  if (command.find_first_of("\r\n") != command.npos) return command;
   std::vector<std::string> words = balancer::command_words(command);
   for (std::string& word : words) word = shell_word(word);
   return fmt::format("{}", fmt::join(words, " "));

@@ -10,6 +10,7 @@ using testing::ElementsAre;
 
 std::vector<std::string> names_in(const std::vector<Named>& all) {
   std::vector<std::string> names;
+  names.reserve(all.size());
   for (const Named& each : all) names.push_back(each.name + (each.label.empty() ? "" : " " + each.label));
   return names;
 }
