@@ -18,4 +18,12 @@ Result<Sides> sides_of(cli::Session& session, std::int64_t entry) {
   return Sides{std::move(*before), std::move(*after)};
 }
 
+Result<std::string> difference_of(cli::Session& session, std::int64_t entry) {
+  ipc::Request request;
+  request.mutable_history()->set_entry(entry);
+  const auto response = session.ask_daemon(request, Seconds(30));
+  if (!response) return fail(response.error());
+  return response->text();
+}
+
 }  // namespace systole::crm

@@ -199,14 +199,6 @@ class LiveSession : public Session {
     return versions;
   }
 
-  Result<std::string> history_difference(std::int64_t entry) override {
-    Request request;
-    request.mutable_history()->set_entry(entry);
-    auto response = call(std::move(request));
-    if (!response) return fail(response.error());
-    return std::move(*response->mutable_text());
-  }
-
   Result<std::vector<DroppedChange>> dropped_changes(const std::vector<std::string>& close) override {
     Request request;
     request.mutable_dropped()->mutable_close()->Add(close.begin(), close.end());

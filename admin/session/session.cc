@@ -29,10 +29,6 @@ DocumentSession::Storage file_storage(const std::string& path, bool in_place) {
 
 }  // namespace
 
-Result<std::string> Session::history_difference(std::int64_t) {
-  return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
-}
-
 Result<std::vector<DroppedChange>> Session::dropped_changes(const std::vector<std::string>&) {
   return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
 }

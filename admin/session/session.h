@@ -37,7 +37,10 @@ struct FilesOnDisk {
 struct JournalVersion {
   std::string version, author, note, patch;
   std::int64_t when = 0;   // Unix seconds; 0: not recorded.
-  std::int64_t entry = 0;  // Its number in this node's journal.
+  std::int64_t entry = 0;  // Its number in the journal of `node`.
+  std::int64_t when_ms = 0;
+  bool whole = false;     // A whole CIB, which may stand for any number of changes.
+  std::string node = {};  // The member that has it; empty: this node.
 };
 
 // A configuration change that was lost when partitions merged.
@@ -86,9 +89,7 @@ class Session {
   virtual Result<std::vector<std::string>> reload_ring() = 0;
   virtual Result<void> rotate_key() = 0;  // The cluster's key, on all members.
   virtual Result<FilesOnDisk> check_files() = 0;
-  virtual Result<std::vector<JournalVersion>> history(unsigned most) = 0;  // Newest first.
-  // A patch for a journal entry that holds a whole CIB; empty if the configuration did not change.
-  virtual Result<std::string> history_difference(std::int64_t entry);
+  virtual Result<std::vector<JournalVersion>> history(unsigned most) = 0;  // This node's, newest first.
   // Removes the ids in `close` from the list on all nodes, and returns the rest, oldest first.
   virtual Result<std::vector<DroppedChange>> dropped_changes(const std::vector<std::string>& close);
 

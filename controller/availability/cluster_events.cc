@@ -9,8 +9,9 @@ namespace {
 
 // Stored as the cause, in the order of ClusterEvent::Kind.
 constexpr std::array<std::string_view, ClusterEvent::Kind_ARRAYSIZE> kClusterCauses = {
-    "node-lost", "node-left",   "node-joined", "quorum-lost", "quorum-regained", "cleanup",
-    "roll-turn", "roll-halted", "roll-ended",  "drill-began", "drill-passed",    "drill-failed"};
+    "node-lost",     "node-left",     "node-joined",    "quorum-lost",    "quorum-regained", "cleanup",
+    "roll-turn",     "roll-halted",   "roll-ended",     "drill-began",    "drill-passed",    "drill-failed",
+    "restart-asked", "rollout-began", "rollout-paused", "rollout-halted", "rollout-resumed", "rollout-ended"};
 
 constexpr std::size_t kLongest = 256;
 

@@ -61,7 +61,7 @@ std::optional<cib::HistoryGap> gap_with(const std::vector<cli::JournalVersion>& 
 }
 
 bool show_patch(Shell& shell, cli::Session& session, const cli::JournalVersion& version) {
-  const auto patch = version.patch.empty() ? session.history_difference(version.entry) : version.patch;
+  const auto patch = version.patch.empty() ? difference_of(session, version.entry) : version.patch;
   if (!patch) return shell.error(patch.error());
   shell.out(patch->empty() ? "(no change of the configuration)\n" : patch_for_people(shell, *patch) + '\n');
   return true;
