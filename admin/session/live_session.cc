@@ -194,7 +194,8 @@ class LiveSession : public Session {
     if (!response) return fail(response.error());
     std::vector<JournalVersion> versions;
     for (const auto& v : response->journal()) {
-      versions.push_back({v.version(), v.author(), v.note(), v.patch(), v.when(), v.entry()});
+      versions.push_back(
+          {v.version(), v.author(), v.note(), v.patch(), v.when(), v.entry(), v.when_ms(), v.lost()});
     }
     return versions;
   }

@@ -39,7 +39,7 @@ struct JournalVersion {
   std::int64_t when = 0;   // Unix seconds; 0: not recorded.
   std::int64_t entry = 0;  // Its number in the journal of `node`.
   std::int64_t when_ms = 0;
-  bool whole = false;     // A whole CIB, which may stand for any number of changes.
+  bool lost = false;      // It is of the side that lost a merge.
   std::string node = {};  // The member that has it; empty: this node.
 };
 
