@@ -26,8 +26,7 @@ pengine::Memory plain_memory(const ipc::Memory& told) {
   }
   for (const ipc::Memory::Doubling& each : told.doubled())
     memory.doubled.push_back({each.resource(), each.node(), each.detail(), each.time()});
-  for (const ipc::Memory::Examined& each : told.examined())
-    memory.examined[each.node()] = {each.resources(), each.time()};
+  for (const ipc::Memory::Examined& each : told.examined()) memory.examined[each.node()] = each.resources();
   for (const ipc::Memory::Drift& each : told.drifts())
     memory.drifts.push_back({each.resource(), each.node(), static_cast<pengine::Drift::Kind>(each.kind()),
                              each.object(), each.problem(), each.remedy()});

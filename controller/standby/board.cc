@@ -8,9 +8,9 @@ void Board::take(const std::string& node, const ipc::exam::Results& results, std
   Member& member = members_[node];
   if (results.anew()) {
     member.reports.clear();
-    member.examined = 0;
+    member.examined = false;
   }
-  if (results.examined()) member.examined = now;
+  if (results.examined()) member.examined = true;
   for (const std::string& resource : results.gone()) member.reports.erase(resource);
   for (const ipc::exam::Report& report : results.reports()) member.reports[report.resource()] = report;
   if (results.anew() || !results.gone().empty() || !results.reports().empty()) comparison_.reset();
@@ -39,10 +39,9 @@ void Board::recall(ipc::Memory& memory, Detail detail) const {
     if (detail == Detail::kAll || drift.kind() != ipc::Memory::Drift::UNEXAMINED)
       *memory.add_drifts() = drift;
   for (const auto& [node, member] : members_) {
-    if (member.examined == 0) continue;
+    if (!member.examined) continue;
     ipc::Memory::Examined& examined = *memory.add_examined();
     examined.set_node(node);
-    examined.set_time(member.examined);
     if (const auto count = comparison().compared.find(node); count != comparison().compared.end())
       examined.set_resources(count->second);
   }

@@ -23,7 +23,7 @@ class Board {
   };
   struct Member {
     Reports reports;
-    std::int64_t examined = 0;  // 0: it has no results.
+    bool examined = false;  // It has results.
     std::map<std::string, Server> servers;
   };
 

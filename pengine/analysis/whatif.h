@@ -51,7 +51,6 @@ struct Doubts {
   bool power = false;   // The fencing of a member fails, perhaps after one device has switched it off.
   bool notice = false;  // A resource fails where no monitor of it runs.
   bool delay = false;   // Until a delay of vrrp-preempt has passed, services may run on other nodes.
-  bool files = false;   // A service starts on a node where one of its files differs.
 };
 
 // A cluster on paper: the document and what is broken beyond it.

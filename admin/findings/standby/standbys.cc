@@ -80,7 +80,7 @@ Findings standby_findings(const cib::Document& document, LocalTime now, const Cl
   for (const ClusterInfo::Node& node : info.nodes) {
     const auto found = memory.examined.find(node.name);
     if (found == memory.examined.end() && node.member) others.push_back(node.name);
-    if (found != memory.examined.end() && found->second.resources > 0) examined.push_back(node.name);
+    if (found != memory.examined.end() && found->second > 0) examined.push_back(node.name);
   }
   if (examined.empty()) return {};
   return {{Finding::Grade::kGood, "standbys",

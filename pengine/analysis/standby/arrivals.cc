@@ -12,7 +12,6 @@ void explain_start(const Arrival& arrival, const Drift& drift, WhatIf& outcome) 
     outcome.dead_ends.push_back(fmt::format("{} cannot start on {}, which is not ready: {}. Remedy: {}",
                                             arrival.resource, arrival.node, drift.problem, drift.remedy));
   if (drift.kind != Drift::Kind::kDiffers) return;
-  outcome.doubts.files = true;
   outcome.assumptions.push_back(
       fmt::format("{} works on {}, although {}", arrival.resource, arrival.node, drift.problem));
 }

@@ -67,11 +67,8 @@ struct Memory {
       {};                                      // By configured primitive. Nobody has asked for it.
   std::vector<Doubling> doubled = {};          // What has run twice lately, oldest first.
   std::set<std::string> failed_fencings = {};  // The nodes whose last fencing has failed.
-  struct Examined {
-    unsigned resources = 0;  // For which it is a standby.
-    std::int64_t time = 0;   // Of the oldest result.
-  };
-  std::map<std::string, Examined> examined = {};  // By node.
+  std::map<std::string, unsigned> examined =
+      {};  // By node, the number of resources for which it is a standby.
   std::vector<Drift> drifts = {};
   std::vector<ServerCopy> copies = {};
 
