@@ -15,6 +15,9 @@ inline constexpr std::size_t kMostDetailedOutages = 100;
 Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,
                        bool by_node);
 
+// Only the cause, as a clause that does not say whether the outage has begun: "it has failed on n1 (start)".
+std::string outage_cause(const pengine::Outage& outage, const pengine::Reasons& reasons, bool by_node = true);
+
 // An agent that allows no promotion may have given a reason in an action that succeeded. Adds those from the
 // time of the outage to the text of its finding.
 void quote_agent(const cib::Document& document, const pengine::Outage& outage, Finding& finding);

@@ -26,9 +26,12 @@ struct Casualty {
   std::vector<Fault> faults;
   std::vector<std::string> lost;      // Services that ran and do not run afterwards; "db (promoted)".
   std::vector<std::string> unfenced;  // Nodes that could not be fenced.
+  // Services that run afterwards, but were moved or restarted; "db (promoted)", "web (instance)".
+  std::vector<std::string> interrupted = {};
 };
 struct Survey {
   std::vector<Casualty> casualties;  // Of doubles: what neither failure alone costs.
+  std::vector<Casualty> survived;    // The other single failures of nodes and resources.
   std::size_t nodes = 0, resources = 0, devices = 0;
   std::size_t cases = 0;  // Combinations that are covered.
   std::size_t simulations = 0;

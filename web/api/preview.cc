@@ -94,6 +94,8 @@ Json refusal_json(Trial& trial, const cli::Finding& harm) {
   refusal["override"] = nullptr;
   if (harm.kind == cli::Finding::Kind::kPowerOn)
     refusal["override"] = "ignore_power";
+  else if (harm.kind == cli::Finding::Kind::kReplication)
+    refusal["override"] = "may_lose_data";
   else if (trial.change().order<crm::Restart>() == nullptr)
     refusal["override"] = "may_stop";
   return {{"error",

@@ -63,6 +63,9 @@ struct Assessment {
   const cli::Finding* first(cli::Finding::Kind kind) const;  // Of the harms; null if there is none.
 };
 
+// The harm for which a planned disruption is refused unless its request accepts a loss of data; or null.
+const cli::Finding* needless_loss(const Disruption& disruption, const Assessment& assessment);
+
 // The refusal of a restart while a node waits for its fencing. It needs only the nodes' states, so it can
 // also be told from a part of the CIB.
 std::optional<cli::Finding> held_restart(const cib::Document& live, const Disruption& disruption);

@@ -25,7 +25,7 @@ Result<void> write_record(Workspace& workspace, const cib::Document& live, Recor
 Result<void> end_roll(Workspace& workspace, const cib::Document& live, const std::optional<Record>& last);
 Result<void> commit_roll(Workspace& workspace, Change& change);
 
-// These commit nothing. A node that stays in standby is among the change's warnings.
+// These commit nothing. The change's warnings say what would halt the roll again, or what it leaves behind.
 struct Resume {};
 struct Abandon {};
 Result<void> add(Workspace& workspace, const Resume& request, Change& change);

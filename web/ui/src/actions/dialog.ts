@@ -35,6 +35,7 @@ const FORCIBLE = "create edit text group members clone location colocation order
 const OVERRIDE_LABELS: Record<Override, string> = {
   force: "Preview with force",
   may_stop: "Preview the move although it stops the resource",
+  may_lose_data: "Preview it although it loses data",
   ignore_power: "I have seen that it is down: preview anyway",
 };
 

@@ -94,7 +94,7 @@ export type Action =
   | { action: "undo"; version?: string };
 
 /** The members that override a refusal. */
-export type Override = "force" | "may_stop" | "ignore_power";
+export type Override = "force" | "may_stop" | "may_lose_data" | "ignore_power";
 export type ForcedAction = Action & { [Name in Override]?: true };
 
 export interface Step {
@@ -145,6 +145,7 @@ export interface Preview extends Assessment {
   predicted: boolean;
   difference: Change[];
   assumptions: string[];
+  unaffected: string[];
   /** The first ones are the harms. */
   warnings: string[];
   notes: string[];
