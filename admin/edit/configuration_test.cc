@@ -319,6 +319,25 @@ TEST(Merge, TwoParametersOfOneResourceBothStay) {
   EXPECT_NE(merged.text.find("no-quorum-policy=stop"), std::string::npos);
 }
 
+std::function<void(Cib&)> updating(std::string statement) {
+  return [statement](Cib& c) { c.put(statement, Configuration::Put::kUpdate); };
+}
+
+TEST(Merge, AnOperationStaysTheSameWhenItsIntervalChanges) {
+  const std::string head = "primitive d1 ocf:pacemaker:Dummy params fake=1 op monitor ";
+  const auto merged = merge(updating(head + "interval=20s"), updating(head + "interval=10s timeout=5s"));
+  EXPECT_TRUE(merged.conflicts.empty());
+  EXPECT_EQ(merged.text, after(updating(head + "interval=20s timeout=5s")));
+  EXPECT_EQ(merge(updating(head + "interval=20s"), updating(head + "interval=30s")).conflicts.size(), 1U);
+}
+
+TEST(Merge, BothMayAddTheFirstValueOfASet) {
+  const std::string head = "primitive d1 ocf:pacemaker:Dummy params fake=1 op monitor interval=10s meta ";
+  const auto merged = merge(updating(head + "priority=1"), updating(head + "target-role=Stopped"));
+  EXPECT_TRUE(merged.conflicts.empty());
+  EXPECT_EQ(merged.text, after(updating(head + "target-role=Stopped priority=1")));
+}
+
 TEST(Merge, TheSameChangeByBothIsNoConflict) {
   const auto change = [](Cib& c) {
     c.put("property stonith-enabled=true");

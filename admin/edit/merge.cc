@@ -6,6 +6,7 @@
 #include "admin/edit/configuration.h"
 #include "admin/language/comments.h"
 #include "admin/language/xml.h"
+#include "base/text.h"
 
 namespace systole::crm {
 namespace {
@@ -45,6 +46,32 @@ pugi::xml_node at(const Keyed& list, const std::string& key) {
   return it == list.index.end() ? pugi::xml_node{} : it->second;
 }
 
+// An operation's id is made from its interval. If one operation of a name and role has gone and one has come,
+// it is the same one, and gets the key that it has in `base`.
+Keyed keyed_like(const Keyed& base, pugi::xml_node parent) {
+  Keyed own = keyed(parent);
+  if (name_of(parent) != "operations") return own;
+  const auto only_in = [](const Keyed& list, const Keyed& other, pugi::xml_node op) {
+    Words keys;
+    for (const auto& [key, each] : list)
+      if (!at(other, key) && attr(each, "name") == attr(op, "name") && attr(each, "role") == attr(op, "role"))
+        keys.push_back(key);
+    return keys;
+  };
+  Keyed list;
+  for (const auto& [key, op] : own) {
+    const Words gone = only_in(base, own, op);
+    list.add(gone.size() == 1 && only_in(own, base, op) == Words{key} ? gone[0] : key, op);
+  }
+  return list;
+}
+
+// A part that only holds values or operations comes with its first one, and goes with its last.
+bool is_holder(pugi::xml_node part) {
+  return is_one_of(name_of(part), "instance_attributes meta_attributes utilization operations") &&
+         kind_of(part) == nullptr && !part.child("rule") && !part.attribute("id-ref");
+}
+
 // The order of the keys that are in all three.
 std::vector<std::string> order_of(const Keyed& list, const Keyed& a, const Keyed& b) {
   std::vector<std::string> keys;
@@ -61,7 +88,8 @@ class Merge {
     attributes(base, mine, live);
     // Comments never conflict: the later ones hold.
     if (const Words comments = comments_of(mine); comments != comments_of(base)) set_comments(live, comments);
-    const auto in_base = keyed(base), in_mine = keyed(mine), in_live = keyed(live);
+    const auto in_base = keyed(base), in_mine = keyed_like(in_base, mine),
+               in_live = keyed_like(in_base, live);
     for (const auto& [key, old] : in_base)
       if (!at(in_mine, key)) removed(old, at(in_live, key));
     // First, because what is added is placed by its neighbours.
@@ -70,7 +98,7 @@ class Merge {
     for (const auto& [key, now] : in_mine) {
       auto there = at(in_live, key);
       if (const auto old = at(in_base, key))
-        kept(old, now, there);
+        there = kept(old, now, there, live);
       else
         there = added(now, there, live, before, in_mine.size() > 1);
       if (there) before = there;
@@ -85,8 +113,16 @@ class Merge {
     return std::string(name_of(part));
   }
   static std::string name(pugi::xml_node part) {
+    if (name_of(part) == "nvpair" && part.attribute("name")) return std::string(attr(part, "name"));
+    if (name_of(part) == "op") return fmt::format("op {}", attr(part, "name"));
     const auto id = attr(part, "id");
     return id.empty() ? std::string(name_of(part)) : fmt::format("{} {}", name_of(part), id);
+  }
+
+  void set_twice(pugi::xml_node mine, const std::string& key, pugi::xml_node live) {
+    const std::string what = key == "value" ? name(mine) : fmt::format("{}: {}", name(mine), key);
+    conflicts.push_back({object_of(mine), fmt::format("{} was set to '{}' here and to '{}' meanwhile", what,
+                                                      attr(mine, key.c_str()), attr(live, key.c_str()))});
   }
 
   void attributes(pugi::xml_node base, pugi::xml_node mine, pugi::xml_node live) {
@@ -102,8 +138,7 @@ class Merge {
       };
       if (equal(was, now) || equal(now, theirs)) continue;
       if (!equal(was, theirs)) {
-        conflicts.push_back({object_of(mine), fmt::format("{}: {} was set to '{}' here and to '{}' meanwhile",
-                                                          name(mine), key, now.value(), theirs.value())});
+        if (key != "id") set_twice(mine, key, live);  // Ids differ only beside the intervals in them.
         continue;
       }
       if (now)
@@ -120,28 +155,46 @@ class Merge {
       live.text().set(std::string(now).c_str());
   }
 
-  void removed(pugi::xml_node old, pugi::xml_node live) {
-    if (!live) return;
-    if (!cib::tree::same_elements(old, live, false))
-      conflicts.push_back(
-          {object_of(old), fmt::format("{} was deleted or moved here and changed meanwhile", name(old))});
-    else
-      live.parent().remove_child(live);
+  pugi::xml_node emptied(pugi::xml_node holder) {
+    pugi::xml_node copy = empty_holders_.append_copy(holder);
+    copy.remove_children();
+    return copy;
   }
 
-  void kept(pugi::xml_node old, pugi::xml_node now, pugi::xml_node live) {
-    if (same_tree(old, now)) return;
-    if (!live)
+  void removed(pugi::xml_node old, pugi::xml_node live) {
+    if (!live) return;
+    const bool unchanged = cib::tree::same_elements(old, live, false);
+    if (!unchanged && !(is_holder(old) && is_holder(live)))
+      return conflicts.push_back(
+          {object_of(old), fmt::format("{} was deleted or moved here and changed meanwhile", name(old))});
+    if (!unchanged) node(old, emptied(old), live);
+    if (unchanged || !live.first_child()) live.parent().remove_child(live);
+  }
+
+  // Returns what `live` has become.
+  pugi::xml_node kept(pugi::xml_node old, pugi::xml_node now, pugi::xml_node live, pugi::xml_node parent) {
+    if (same_tree(old, now)) return live;
+    if (live) {
+      node(old, now, live);
+    } else if (is_holder(old) && is_holder(now)) {
+      const pugi::xml_node rest = emptied(old);
+      node(old, now, rest);
+      if (rest.first_child()) return parent.append_copy(rest);
+    } else {
       conflicts.push_back(
           {object_of(now), fmt::format("{} was changed here and deleted or moved meanwhile", name(now))});
-    else
-      node(old, now, live);
+    }
+    return live;
   }
 
   pugi::xml_node added(pugi::xml_node now, pugi::xml_node theirs, pugi::xml_node live, pugi::xml_node before,
                        bool first) {
     if (theirs) {
-      if (!same_tree(now, theirs))
+      if (is_holder(now) && is_holder(theirs))
+        node(emptied(now), now, theirs);
+      else if (name_of(now) == "nvpair" && attr(now, "value") != attr(theirs, "value"))
+        set_twice(now, "value", theirs);
+      else if (!same_tree(now, theirs))
         conflicts.push_back(
             {object_of(now), fmt::format("{} was added here and, with other content, meanwhile", name(now))});
       return theirs;
@@ -173,6 +226,8 @@ class Merge {
       previous = next;
     }
   }
+
+  pugi::xml_document empty_holders_;
 };
 
 // Where each resource stands: its id to its container's ("" at the top).

@@ -15,11 +15,11 @@ namespace systole::crm {
 
 struct Conflict {
   std::string object;  // Id of the object that both changed.
-  std::string what;    // "nvpair d1-instance_attributes-fake was set to 1 here and to 2 meanwhile"
+  std::string what;    // "fake was set to '1' here and to '2' meanwhile"
 };
 
-// Changes `live` in place (a copy of the live document's <configuration>); with conflicts its content is of
-// no use. Equal `base` and `mine` change nothing.
+// Changes `live` in place (a copy of the live document's <configuration>). Where there is a conflict, it
+// stays as it is, and ids may then occur twice. Equal `base` and `mine` change nothing.
 std::vector<Conflict> merge_configuration(pugi::xml_node base, pugi::xml_node mine, pugi::xml_node live);
 
 }  // namespace systole::crm
