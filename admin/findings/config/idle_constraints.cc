@@ -1,6 +1,8 @@
 #include "admin/findings/config/idle_constraints.h"
 
 #include <fmt/format.h>
+#include <map>
+#include <set>
 
 #include "admin/edit/configuration.h"
 #include "admin/language/xml.h"
@@ -151,10 +153,25 @@ class IdleConstraints {
                        attr(first.resource, "id"), attr(then.resource, "id"), attr(group, "id"));
   }
 
+  std::string against_earlier_colocation(pugi::xml_node constraint, const NamedPair& pair) {
+    const int score = cib::parse_score(attr(constraint, "score"), 0);
+    if (std::abs(score) < cib::kInfiniteScore) return {};
+    const auto side = [](const NamedResource& each) {
+      return fmt::format("{} {}", attr(each.resource, "id"), each.manner == "Started" ? "" : each.manner);
+    };
+    const pugi::xml_node earlier =
+        mandatory_.try_emplace({side(pair.first), side(pair.second)}, constraint).first->second;
+    if (cib::parse_score(attr(earlier, "score"), 0) == score) return {};
+    return fmt::format("it keeps {} {} {}, but {} demands the opposite, so one of them may not run",
+                       attr(pair.first.resource, "id"), score > 0 ? "with" : "away from",
+                       attr(pair.second.resource, "id"), attr(earlier, "id"));
+  }
+
   std::string against_colocation(pugi::xml_node constraint, const NamedPair& pair) {
     const std::string_view id = attr(pair.first.resource, "id");
     if (pair.first.resource == pair.second.resource)
       return fmt::format("it colocates {} with itself, which has no effect", id);
+    if (std::string text = against_earlier_colocation(constraint, pair); !text.empty()) return text;
     const pugi::xml_node group = shared_group(pair);
     if (!group || cib::parse_score(attr(constraint, "score"), 0) >= 0 || is_set_off(group, "collocated"))
       return {};
@@ -168,6 +185,7 @@ class IdleConstraints {
   cib::ConfigurationIndex index_;
   std::vector<NamedResource> named_;  // Of the constraint that is being judged.
   std::vector<NamedPair> pairs_;
+  std::map<std::set<std::string>, pugi::xml_node> mandatory_;  // The first such colocation of two resources.
 };
 
 }  // namespace
