@@ -16,7 +16,7 @@ component(web_console DIRECTORIES console USES web_access ipc)
 compile_apart(server/asio_ssl_impl.cc server/tls.cc)
 component(web_server DIRECTORIES server USES web_access LINKS OpenSSL::SSL)
 
-component(web_api DIRECTORIES api api/disruption USES web_http admin LINKS nlohmann_json::nlohmann_json)
+component(web_api DIRECTORIES api api/disruption api/edits USES web_http admin LINKS nlohmann_json::nlohmann_json)
 component(web_history DIRECTORIES history USES web_api)
 component(web_metrics DIRECTORIES metrics USES web_api)
 if(TARGET web_api_test)

@@ -353,6 +353,11 @@ std::string format_agent_info(const Agent& agent) {
   return text;
 }
 
+bool must_be_given(const Agent& agent, const AgentParameter& parameter) {
+  return parameter.required && !parameter.deprecated && !filled_in(agent, parameter.name) &&
+         !parameter.has_default;
+}
+
 Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node>& sets, const Agent& agent,
                        string_view default_timeout) {
   Checked checked;
@@ -386,8 +391,8 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
   add_inherited(resource, given);
   if (name_of(resource) != "template" && !by_reference)
     for (const auto& parameter : agent.parameters)
-      if (parameter.required && !parameter.deprecated && !given.contains(parameter.name) &&
-          !given.contains(parameter.obsoletes) && !filled_in(agent, parameter.name) && !parameter.has_default)
+      if (must_be_given(agent, parameter) && !given.contains(parameter.name) &&
+          !given.contains(parameter.obsoletes))
         checked.errors.push_back(fmt::format("{}: required parameter {} not defined", id, parameter.name));
   check_operations(resource, agent, default_timeout, checked);
   return checked;

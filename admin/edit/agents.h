@@ -48,6 +48,9 @@ Agent describe_options(cib::OptionScope scope, std::string_view title);
 std::string format_agent_info(const Agent& agent);
 std::string format_parameter_info(const AgentParameter& parameter);  // Its part of that.
 
+// It is required, and neither the agent nor the cluster supplies it.
+bool must_be_given(const Agent& agent, const AgentParameter& parameter);
+
 struct Checked {
   std::vector<std::string> errors, warnings;
   void add_to(Notes& notes, Note::Kind kind, const std::string& object) const;

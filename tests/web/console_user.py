@@ -11,15 +11,15 @@ CLEANUP = contextlib.ExitStack()
 
 
 @functools.cache
-def shared_browser():
+def shared_browser(_node="n1"):
     return CLEANUP.enter_context(Browser.start())
 
 
 class User:
-    """What an administrator does in the console of n1."""
+    """What an administrator does in the console of a node. Each node has a browser of its own."""
 
-    def __init__(self, console):
-        self.console, self.browser = console, shared_browser()
+    def __init__(self, console, node="n1"):
+        self.console, self.node, self.browser = console, node, shared_browser(node)
 
     def log_in(self, name):
         self.browser.fill("input[name=user]", name)
@@ -31,7 +31,7 @@ class User:
         self.browser.click("[role=menuitem]", "Log out")
 
     def visit(self, page):
-        self.browser.open(f"{self.console.url('n1').rstrip('/')}/#/{page}")
+        self.browser.open(f"{self.console.url(self.node).rstrip('/')}/#/{page}")
 
     def pick(self, subject, action):
         self.browser.click(f"button[aria-label='Actions for {subject}']")

@@ -55,6 +55,8 @@ Result<Json> agent_description(cli::Session& cluster, const std::string& name) {
   if (agent->agent_class == "stonith")
     for (crm::AgentParameter& option : crm::describe_options(cib::OptionScope::kFencing, "").parameters)
       if (agent->parameter(option.name) == nullptr) agent->parameters.push_back(std::move(option));
+  for (crm::AgentParameter& parameter : agent->parameters)
+    parameter.required = crm::must_be_given(*agent, parameter);
   return Json{{"name", agent->name()},
               {"summary", agent->shortdesc},
               {"description", agent->longdesc},

@@ -211,7 +211,7 @@ TEST_F(ApiTest, AFormCreatesAndEditsAResource) {
   EXPECT_THAT(command, testing::StartsWith("crm configure load update - <<'EOF'\nprimitive ip"));
   EXPECT_THAT(crm("configure show ip"), AllOf(HasSubstr("nic=eth1"), Not(HasSubstr("op "))));
   edit["parameters"]["nic"] = "eth2";
-  EXPECT_THAT(refusal(edit, 409), HasSubstr("changed by someone else"));
+  EXPECT_THAT(refusal(edit, 409), HasSubstr("nic was set to 'eth2' here and to 'eth1' meanwhile"));
 }
 
 TEST_F(ApiTest, AFormKeepsWhatItDoesNotShow) {
@@ -267,12 +267,12 @@ TEST_F(ApiTest, ATextEditKeepsTheChangesOfOthersOrConflicts) {
   crm("configure\nprimitive a Dummy params fake=a\nprimitive b Dummy\nprimitive c Dummy\n");
   const Json opened = get("configuration");
   crm("resource param a set fake theirs\nconfigure\ndelete b\nprimitive new Dummy\nproperty batch-limit=4\n");
-  EXPECT_THAT(refusal(text_edit(opened, "fake=a", "fake=mine"), 409), HasSubstr("primitive:a was changed"));
+  EXPECT_THAT(refusal(text_edit(opened, "fake=a", "fake=mine"), 409),
+              HasSubstr("primitive:a: fake was set to 'mine' here and to 'theirs' meanwhile"));
   EXPECT_THAT(refusal(text_edit(opened, "primitive b Dummy", "primitive b Dummy meta priority=1"), 409),
-              HasSubstr("was deleted"));
-  refusal(text_edit(opened, "primitive c Dummy", "primitive c Dummy\nmonitor a 10s"), 409);
+              HasSubstr("deleted or moved meanwhile"));
   refusal(text_edit(opened, "primitive c Dummy", "primitive new Dummy meta priority=1"), 409);
-  refusal(text_edit(opened, "primitive c Dummy", "property migration-limit=2"), 409);
+  refusal(text_edit(opened, "primitive c Dummy", "property batch-limit=2"), 409);
   act(text_edit(opened, "primitive c Dummy", "primitive d Dummy"));
   EXPECT_THAT(shown(),
               AllOf(HasSubstr("fake=theirs"), HasSubstr("primitive new"), HasSubstr("batch-limit=4"),
@@ -364,7 +364,7 @@ TEST_F(ApiTest, PasswordsAreMaskedAndSurviveEdits) {
   EXPECT_THAT(shown(), AllOf(HasSubstr("host=c"), HasSubstr("password=hunter22"), HasSubstr("u:hunter33@"),
                              HasSubstr("node1 password=hunter44"), HasSubstr("password=hunter55"),
                              HasSubstr("hunter66")));
-  EXPECT_THAT(refusal(text_edit(get("configuration"), "@h/d", "@other/d"), 422), HasSubstr("type it in"));
+  EXPECT_THAT(refusal(text_edit(get("configuration"), "//u:", "//v:"), 422), HasSubstr("type it in"));
   EXPECT_THAT(refusal(text_edit(get("configuration"), "eq node1", "eq node2"), 422), HasSubstr("type it in"));
 
   edit["base"] = get("resource", {{"id", "db"}})["base"];

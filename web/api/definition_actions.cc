@@ -1,8 +1,11 @@
 #include "web/api/definition_actions.h"
 
+#include "admin/edit/fit.h"
+#include "admin/language/kinds.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
 #include "web/api/configuration_text.h"
+#include "web/api/mask.h"
 #include "web/api/resource_form.h"
 #include "web/api/settings.h"
 
@@ -10,14 +13,11 @@ namespace systole::web {
 namespace {
 
 // As `crm configure edit` with an editor that produces `edited`.
-Result<Action> text_action(ActionRequest& request, const ConfigurationText& edited, bool from_form) {
+Result<Action> text_action(ActionRequest& request, const TextEdit& edited) {
   auto edit = prepare_edit(request.live, edited, request.private_parameters());
   if (!edit) return fail(edit.error());
   // The text of a whole configuration may have been pasted from a backup.
-  edit->keeps_agent_state = !from_form && edited.base.size() > 1;
-  if (from_form)
-    for (crm::Object& object : edit->read.objects)
-      object.line = 0;  // A form has no lines for messages to name.
+  edit->keeps_agent_state = !edited.from_form && edited.base.size() > 1;
   return request.definition(std::move(*edit));
 }
 
@@ -36,7 +36,8 @@ crm::PutObjects statement(crm::Words words, bool replaces = false) {
 Result<Action> replacement(ActionRequest& request, crm::Operation operation, std::string_view what,
                            const Json& present) {
   const Json* before = request.members.any("before");
-  if (before != nullptr && *before != present)
+  const bool overwrites = !request.members.choice("conflicts", {"mine"}).empty();
+  if (before != nullptr && *before != present && !overwrites)
     return fail(Errc::kConflict, "Someone has changed {} since this form was opened. Nothing was changed",
                 what);
   return request.definition(std::move(operation));
@@ -79,7 +80,7 @@ Result<Action> read_create(ActionRequest& request) {
   if (auto good = request.finish(); !good) return fail(good.error());
   const auto definition = created_definition(request.live, id, agent, fields);
   if (!definition) return fail(Errc::kInvalidConfig, "{}", definition.error().message);
-  auto action = text_action(request, {*definition, {}}, true);
+  auto action = text_action(request, {.text = *definition, .from_form = true});
   if (action && !group.empty()) action->then = crm::SetMembers{group, {id}, true};
   if (action && !clone.empty())
     action->then = statement({"clone", id + "-clone", id, "meta", "interleave=true",
@@ -93,27 +94,33 @@ Result<Action> read_edit(ActionRequest& request) {
   members.require("base");
   const NamedValues base = members.values("base", limits::kJsonValues);
   const ResourceFields fields = ResourceFields::read(members);
+  const Winner winner = read_winner(members);
   members.flag("force");
   if (auto good = request.finish(); !good) return fail(good.error());
-  const auto definition = edited_definition(request.live, id, fields, request.private_parameters());
-  if (!definition)
-    return fail(definition.error().code == Errc::kConflict ? Errc::kConflict : Errc::kInvalidConfig, "{}",
-                definition.error().message);
+  const auto is_edited = [&](const auto& entry) {
+    const crm::Kind* kind = cib::tree::kind_named(entry.first.substr(0, entry.first.find(':')));
+    return kind != nullptr && kind->resource && entry.first == fmt::format("{}:{}", kind->keyword, id);
+  };
+  const auto opened = std::ranges::find_if(base, is_edited);
+  if (opened == base.end())
+    return fail(Errc::kConflict, "{} is not among the objects that you opened. Nothing was changed", id);
+  const auto object = opened_object(opened->first, opened->second);
+  if (!object) return fail(object.error());
+  const auto definition = edited_definition(*object, fields);
+  if (!definition) return fail(Errc::kInvalidConfig, "{}", definition.error().message);
   // A text deletes the objects of `base` that it lacks, but a form is about one resource only.
-  NamedValues own;
-  for (const crm::Object& object : crm::read_objects(*definition, false).objects)
-    if (const auto print = base.find(crm::describe(object.node())); print != base.end()) own.insert(*print);
-  return text_action(request, {*definition, own}, true);
+  return text_action(request, {*definition, {*opened}, winner, true});
 }
 
 Result<Action> read_text(ActionRequest& request) {
   Members& members = request.members;
   members.require("text");
   members.require("base");
-  const ConfigurationText edited{members.text("text"), members.values("base", limits::kJsonValues)};
+  const TextEdit edited{members.text("text"), members.values("base", limits::kJsonValues),
+                        read_winner(members)};
   members.flag("force");
   if (auto good = request.finish(); !good) return fail(good.error());
-  return text_action(request, edited, false);
+  return text_action(request, edited);
 }
 
 Result<Action> read_group(ActionRequest& request) {
@@ -180,10 +187,25 @@ Result<Action> read_levels(ActionRequest& request) {
 }
 
 Result<Action> read_values(ActionRequest& request, crm::SetAttributes::Of owner) {
-  request.members.require("values");
-  return request.definition(
-      crm::SetAttributes{owner, owner == crm::SetAttributes::Of::kNode ? request.required_node() : "",
-                         request.members.values("values")});
+  Members& members = request.members;
+  members.require("values");
+  crm::SetAttributes change{owner, owner == crm::SetAttributes::Of::kNode ? request.required_node() : "",
+                            members.values("values")};
+  NamedValues before = members.values("before"), present = shown_values(request.live, owner, change.node);
+  const Winner winner = read_winner(members);
+  crm::Words conflicts;
+  for (const auto& [name, value] : NamedValues(change.values)) {
+    if (is_edited_mask(value, present[name]))
+      return fail(Errc::kInvalidConfig,
+                  "The value of {} has a part of the mask ({}); type the whole password", name,
+                  crm::kObscured);
+    if (!members.has("before") || present[name] == before[name] || present[name] == value) continue;
+    conflicts.push_back(
+        fmt::format("{} was set to '{}' here and to '{}' meanwhile", name, value, present[name]));
+    if (winner == Winner::kTheirs) change.values.erase(name);
+  }
+  if (winner == Winner::kNobody && !conflicts.empty()) return fail(conflict_error(conflicts));
+  return request.definition(std::move(change));
 }
 
 }  // namespace systole::web

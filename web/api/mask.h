@@ -27,14 +27,16 @@ class Mask {
   crm::Redactor redactor_;
 };
 
-// The objects that differ, as the member `difference` of a preview. A changed password shows as a changed
-// object.
+// The objects that differ, as the member `difference` of a preview.
 nlohmann::json masked_difference(const cib::Document& before, const cib::Document& after,
                                  const SecretNames& declared);
 
 // Puts the passwords of the object `real` back into `edited`, which was made from its masked form. `real` is
 // null for a new object. kInvalidConfig if a value is masked and it is not clear what it stands for.
 Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real, const SecretNames& declared);
+
+// Whether `typed` is what remains if someone types into the mask that `shown` has.
+bool is_edited_mask(std::string_view typed, std::string_view shown);
 
 // A digest of the passwords in an object, without its members; empty if it has none.
 std::string secrets_digest(pugi::xml_node real, const SecretNames& declared);

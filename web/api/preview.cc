@@ -1,8 +1,12 @@
 #include "web/api/preview.h"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 #include <sstream>
 #include "admin/changes/patch.h"
+#include "base/text.h"
+#include "cib/reading/resources.h"
 #include "web/api/disruption/assessment.h"
 
 namespace systole::web {
@@ -16,13 +20,15 @@ struct PreviewToken {
   std::string circumstances;  // The configuration's version and the membership.
   std::string effect;         // The steps of the transition that it causes.
 
-  std::string text() const { return fmt::format("{}.{}.{}", subject, circumstances, effect); }
+  std::string shown;  // The digests of its disruptions(), between hyphens.
+
+  std::string text() const { return fmt::format("{}.{}.{}.-{}", subject, circumstances, effect, shown); }
 
   static std::optional<PreviewToken> parse(std::string text) {
     std::ranges::replace(text, '.', ' ');
     std::istringstream parts(text);
     PreviewToken token;
-    if (parts >> token.subject >> token.circumstances >> token.effect) return token;
+    if (parts >> token.subject >> token.circumstances >> token.effect >> token.shown) return token;
     return std::nullopt;
   }
 };
@@ -40,6 +46,36 @@ std::string effect_of(const std::vector<crm::ForecastStep>& steps) {
       caused.insert(fmt::format("{} {} {} {} {}", decision.action, decision.resource, decision.from,
                                 decision.to, decision.blocked));
   return salted_digest(fmt::format("{}", fmt::join(caused, "\n")));
+}
+
+struct Disruption {
+  std::string text;
+  bool is_harmless = false;  // It needs no preview, but covers a later disruption with the same digest.
+};
+
+// What the action would do to services and nodes, by a short digest. A service that keeps crashing is
+// started, recovered or moved, depending on the moment, so those steps count as one.
+std::multimap<std::string, Disruption> disruptions(const Trial& trial,
+                                                   const std::vector<crm::ForecastStep>& steps,
+                                                   const Json& request) {
+  std::multimap<std::string, Disruption> found;
+  const auto note = [&](const std::string& what, Disruption disruption) {
+    constexpr std::size_t kDigits = 10;
+    found.emplace(salted_digest(what).substr(0, kDigits), std::move(disruption));
+  };
+  if (!trial.predictable()) note("unknown", {"what would happen is not known any more"});
+  for (const cli::Finding& harm : harms_of(trial.assessment()))
+    note(fmt::format("harm {} {}", harm.kind_name(), harm.object), {harm.text});
+  for (const auto& [step, caused, unfenceable] : steps) {
+    if (!caused) continue;
+    const bool runs_on = is_one_of(step.action, "Start Recover Restart Move Migrate");
+    const bool is_asked_for = request.value("action", "") == "stop" && step.reason == "target-role";
+    note(runs_on ? fmt::format("runs {} {}", step.resource, step.blocked)
+                 : fmt::format("{} {} {} {}", step.action, cib::without_instance(step.resource), step.from,
+                               step.to),
+         {single_spaced(step.text), is_asked_for || is_one_of(step.action, "Start Recover Reload")});
+  }
+  return found;
 }
 
 Json transition_json(const std::vector<crm::ForecastStep>& steps) {
@@ -110,13 +146,20 @@ Error impossible_by_now(const std::string& reason) {
   return {Errc::kConflict, "The cluster has changed since the preview, and nothing was done: " + reason};
 }
 
-Result<void> still_as_previewed(const Trial& trial, const PreviewToken& token) {
+Result<void> still_as_previewed(const Trial& trial, const PreviewToken& token, const Json& request) {
   if (const auto& harm = trial.assessment().refusal) return fail(impossible_by_now(harm->sentence()));
   if (trial.subject() != token.subject)
     return fail(
         Errc::kConflict,
         "What this action applies to has changed since the preview. Nothing was done; preview it again");
-  if (trial.circumstances() != token.circumstances && effect_of(trial.steps()) != token.effect)
+  const auto steps = trial.steps();
+  for (const auto& [digest, disruption] : disruptions(trial, steps, request))
+    if (!disruption.is_harmless && !token.shown.contains(digest))
+      return fail(Errc::kConflict,
+                  "The cluster has changed since the preview, and this action would now cause a different "
+                  "transition ({}). Nothing was done; preview it again",
+                  disruption.text);
+  if (trial.circumstances() != token.circumstances && effect_of(steps) != token.effect)
     return fail(
         Errc::kConflict,
         "The cluster has changed since the preview, and this action would now cause a different transition. "
@@ -131,6 +174,9 @@ Result<Json> preview(const Actor& actor, const Json& request) {
   if (!trial) return fail(trial.error());
   if (const auto& harm = trial->assessment().refusal) return refusal_json(*trial, *harm);
   const auto steps = trial->steps();
+  const PreviewToken token{
+      trial->subject(), trial->circumstances(), effect_of(steps),
+      fmt::format("{}", fmt::join(std::views::keys(disruptions(*trial, steps, request)), "-"))};
   // The note of a fencing is in the past tense.
   const bool fences = trial->change().order<crm::Fence>() != nullptr;
   Json answer{{"command", trial->command()},
@@ -140,7 +186,7 @@ Result<Json> preview(const Actor& actor, const Json& request) {
               {"difference", trial->difference()},
               {"warnings", trial->warnings(actor)},
               {"notes", fences ? crm::Words{} : trial->notes()},
-              {"token", PreviewToken{trial->subject(), trial->circumstances(), effect_of(steps)}.text()}};
+              {"token", token.text()}};
   answer.update(assessment_json(trial->assessment()));
   return answer;
 }
@@ -158,7 +204,7 @@ Result<Json> confirm(const Actor& actor, Json request, Tasks& tasks) {
     if (!trial && trial.error().code == Errc::kInvalidConfig)
       return fail(impossible_by_now(trial.error().message));
     if (!trial) return fail(trial.error());
-    if (auto same = still_as_previewed(*trial, *token); !same) return fail(same.error());
+    if (auto same = still_as_previewed(*trial, *token, request); !same) return fail(same.error());
     auto done = carry_out(actor, *trial, waits.get<bool>() ? nullptr : &tasks);
     if (done) return done;
     if (done.error().code != Errc::kOld) return fail(trial->refusal(done.error()));

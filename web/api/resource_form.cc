@@ -1,12 +1,14 @@
 #include "web/api/resource_form.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "admin/edit/agents.h"
 #include "admin/edit/attribute_sets.h"
 #include "admin/edit/configuration.h"
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
+#include "base/text.h"
 #include "web/api/configuration_text.h"
 #include "web/api/mask.h"
 
@@ -81,18 +83,38 @@ void fill_set(pugi::xml_node resource, const char* element, const NamedValues& v
   if (!set.first_child() && !old.empty()) resource.remove_child(set);
 }
 
-// The old operation that `fresh` is a new form of: the same name and interval, or else the only one of its
-// name.
-pugi::xml_node old_operation(pugi::xml_node operations, pugi::xml_node fresh) {
-  std::vector<pugi::xml_node> named = crm::elements(operations);
-  std::erase_if(named,
-                [&](pugi::xml_node old) { return crm::attr(old, "name") != crm::attr(fresh, "name"); });
-  for (const pugi::xml_node old : named)
-    if (crm::attr(old, "interval") == crm::attr(fresh, "interval")) return old;
-  const auto namesakes = std::ranges::count_if(crm::elements(fresh.parent()), [&](pugi::xml_node other) {
-    return crm::attr(other, "name") == crm::attr(fresh, "name");
-  });
-  return named.size() == 1 && namesakes == 1 ? named[0] : pugi::xml_node();
+constexpr const char* kReplaces =
+    "replaces";  // In an operation of a request: the old one's position, from 0.
+
+// For each given operation, the old one that it is a new form of; null if it is new. Without kReplaces, that
+// is the one with the same name and interval, or else the only one of its name that is left.
+Result<std::vector<pugi::xml_node>> old_operations(pugi::xml_node operations,
+                                                   std::vector<NamedValues> given) {
+  std::vector<pugi::xml_node> left = crm::elements(operations), earlier(given.size());
+  std::vector<std::size_t> open;
+  for (std::size_t i = 0; i < given.size(); ++i) {
+    if (!given[i].contains(kReplaces)) open.push_back(i);
+    if (given[i][kReplaces].empty()) continue;
+    const std::size_t position = number_from<std::size_t>(given[i][kReplaces]).value_or(left.size());
+    if (position >= left.size() || !left[position])
+      return fail(Errc::kInvalidConfig, "Each \"{}\" must be the position of another operation", kReplaces);
+    earlier[i] = std::exchange(left[position], {});
+  }
+  for (const bool by_interval : {true, false})
+    for (const std::size_t i : open) {
+      const auto fits = [&](pugi::xml_node old) {
+        return old && crm::attr(old, "name") == given[i]["name"] &&
+               (!by_interval || crm::attr(old, "interval") == given[i]["interval"]);
+      };
+      const auto is_rival = [&](std::size_t other) {
+        return other != i && !earlier[other] && given[other]["name"] == given[i]["name"];
+      };
+      const auto old = std::ranges::find_if(left, fits);
+      if (!earlier[i] && old != left.end() &&
+          (by_interval || (std::ranges::count_if(left, fits) == 1 && std::ranges::none_of(open, is_rival))))
+        earlier[i] = std::exchange(*old, {});
+    }
+  return earlier;
 }
 
 // By the shell's parser, which supplies defaults and knows which names are an operation's own.
@@ -107,7 +129,7 @@ Result<crm::Object> parse_operations(std::string_view id, const std::vector<Name
       if (!is_plain_word(key) || key.starts_with('@'))
         return fail(Errc::kInvalidConfig, "Operation {}: the name of an attribute must be one word",
                     name->second);
-      if (key != "name") words.push_back(fmt::format("{}={}", key, value));
+      if (key != "name" && key != kReplaces) words.push_back(fmt::format("{}={}", key, value));
     }
   }
   return crm::parse_object(words);
@@ -120,12 +142,15 @@ Result<void> fill_operations(pugi::xml_node resource, const std::vector<NamedVal
     return fail(Errc::kInvalidConfig, "{} cannot have operations of its own", crm::attr(resource, "id"));
   const auto parsed = parse_operations(crm::attr(resource, "id"), operations);
   if (!parsed) return fail(parsed.error());
+  const auto olds = old_operations(old, operations);
+  if (!olds) return fail(olds.error());
   pugi::xml_node fresh =
       old ? resource.insert_child_after("operations", old) : resource.append_child("operations");
   fresh.append_copy(old.attribute("id"));
-  for (const pugi::xml_node given : parsed->node().child("operations").children("op")) {
-    const pugi::xml_node earlier = old_operation(old, given);
-    if (earlier && !given.first_child() && operation_values(earlier) == operation_values(given)) {
+  for (auto [given, earlier, values] :
+       std::views::zip(crm::elements(parsed->node().child("operations")), *olds, auto(operations))) {
+    values.erase(kReplaces);
+    if (earlier && operation_values(earlier) == values) {
       fresh.append_copy(earlier);
       continue;
     }
@@ -138,19 +163,19 @@ Result<void> fill_operations(pugi::xml_node resource, const std::vector<NamedVal
   return {};
 }
 
-Result<std::string> filled_definition(pugi::xml_node resource, const crm::Configuration& configuration,
-                                      const ResourceFields& fields) {
-  crm::Ids used = crm::ids_in(configuration.node());
+}  // namespace
+
+Result<std::string> edited_definition(const crm::Object& opened, const ResourceFields& fields) {
+  pugi::xml_node resource = opened.node();
+  crm::Ids used = crm::ids_in(resource);
   if (fields.description) crm::set_attr(resource, "description", *fields.description);
   if (fields.description == "") resource.remove_attribute("description");
   if (fields.parameters) fill_set(resource, kParameterSet, *fields.parameters, used);
   if (fields.meta) fill_set(resource, kMetaSet, *fields.meta, used);
   if (fields.operations)
     if (auto filled = fill_operations(resource, *fields.operations); !filled) return fail(filled.error());
-  return crm::format_object(resource, {crm::referenced_ids(configuration.node())});
+  return crm::format_object(resource, {opened.given_ids});
 }
-
-}  // namespace
 
 Result<Json> resource_form(const cib::Document& document, const std::string& id,
                            const SecretNames& declared) {
@@ -195,16 +220,7 @@ Result<std::string> created_definition(const cib::Document& document, const std:
     return fail(Errc::kInvalidConfig, "The id {} is in use, by {}; choose another", id, crm::describe(taken));
   const auto object = crm::parse_object({"primitive", id, agent});
   if (!object) return fail(object.error());
-  return filled_definition(object->node(), configuration, fields);
-}
-
-Result<std::string> edited_definition(const cib::Document& document, const std::string& id,
-                                      const ResourceFields& fields, const SecretNames& declared) {
-  const cib::Document masked = Mask(declared).masked(document);
-  const crm::Configuration configuration(masked.root());
-  const pugi::xml_node resource = configuration.find_resource(id);
-  if (!resource) return fail(Errc::kConflict, "Resource {} does not exist any more. Nothing was changed", id);
-  return filled_definition(resource, configuration, fields);
+  return edited_definition(*object, fields);
 }
 
 std::vector<std::string> member_ids(pugi::xml_node container) {

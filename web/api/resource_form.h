@@ -1,6 +1,7 @@
 // A resource as the fields of a form, and the definition that a filled form stands for. Pure.
 #pragma once
 
+#include "admin/language/parse.h"
 #include "base/secrets.h"
 #include "cib/document.h"
 #include "web/api/json.h"
@@ -22,9 +23,8 @@ struct ResourceFields {
 // Each returns the resource as crm text. kInvalidConfig.
 Result<std::string> created_definition(const cib::Document& document, const std::string& id,
                                        const std::string& agent, const ResourceFields& fields);
-// Passwords that the fields leave alone are masked in it.
-Result<std::string> edited_definition(const cib::Document& document, const std::string& id,
-                                      const ResourceFields& fields, const SecretNames& declared);
+// `opened` is what the form was filled from, and is changed in place.
+Result<std::string> edited_definition(const crm::Object& opened, const ResourceFields& fields);
 
 std::vector<std::string> member_ids(pugi::xml_node container);
 

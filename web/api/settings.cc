@@ -21,6 +21,14 @@ Json options_json(cib::OptionScope scope, const NamedValues& values) {
   return {{"values", values}, {"options", parameters_json(parameters)}};
 }
 
+NamedValues values_in(const cib::Document& masked, crm::SetAttributes::Of owner,
+                      const std::string& node = "") {
+  using enum crm::SetAttributes::Of;
+  if (owner == kCluster) return form_values_of(masked.section("crm_config"), "cluster_property_set");
+  if (owner == kResourceDefaults) return form_values_of(masked.section("rsc_defaults"), "meta_attributes");
+  return form_values_of(crm::Configuration(masked.root()).find_node(node), "instance_attributes");
+}
+
 }  // namespace
 
 Json constraint_fields(pugi::xml_node constraint) {
@@ -63,7 +71,13 @@ Json levels_json(const cib::Document& document, const std::string& node) {
   return levels;
 }
 
+NamedValues shown_values(const cib::Document& document, crm::SetAttributes::Of owner,
+                         const std::string& node) {
+  return values_in(Mask().masked(document), owner, node);
+}
+
 Json settings(const cib::Document& document) {
+  using enum crm::SetAttributes::Of;
   Mask mask;
   const cib::Document masked = mask.masked(document);
   const pugi::xml_node topology = masked.section("configuration").child("fencing-topology");
@@ -75,7 +89,7 @@ Json settings(const cib::Document& document) {
       if (!attribute.name.starts_with('#'))
         transient[attribute.name] = is_secret_name(attribute.name) ? "******" : mask.text(attribute.value);
     nodes.push_back({{"name", name},
-                     {"attributes", form_values_of(node, "instance_attributes")},
+                     {"attributes", values_in(masked, kNode, name)},
                      {"transient", transient},
                      {"levels", levels_json(masked, name)}});
   }
@@ -84,10 +98,8 @@ Json settings(const cib::Document& document) {
                            {"kind", split(crm::name_of(constraint), "_").back()},
                            {"text", crm::format_object(constraint, {.one_line = true})},
                            {"fields", constraint_fields(constraint)}});
-  return {{"properties", options_json(cib::OptionScope::kCluster,
-                                      form_values_of(masked.section("crm_config"), "cluster_property_set"))},
-          {"defaults", options_json(cib::OptionScope::kResource,
-                                    form_values_of(masked.section("rsc_defaults"), "meta_attributes"))},
+  return {{"properties", options_json(cib::OptionScope::kCluster, values_in(masked, kCluster))},
+          {"defaults", options_json(cib::OptionScope::kResource, values_in(masked, kResourceDefaults))},
           {"nodes", nodes},
           {"constraints", constraints},
           {"topology", topology.first_child() ? crm::format_object(topology) : ""}};

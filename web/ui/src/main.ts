@@ -1,4 +1,4 @@
-import { resumeSession } from "./api/session";
+import { resumeSession } from "./api/client";
 import { Console } from "./app/console";
 import { askForLogin } from "./app/login";
 import { restoreTheme } from "./app/theme";

@@ -1,7 +1,16 @@
 // The dialog through which every action goes: preview first, then confirm exactly what was previewed.
 
 import { type ApiError, asApiError } from "../api/client";
-import { type Action, confirm, type ForcedAction, type Override, type Preview, preview, type Refusal } from "../api/configuration";
+import {
+  type Action,
+  confirm,
+  type ForcedAction,
+  type Override,
+  type Preview,
+  preview,
+  type Refusal,
+  type Winner,
+} from "../api/configuration";
 import { type Child, h, toNodes } from "../dom/build";
 import { focusKeeper } from "../dom/focus";
 import { button, empty, errorNotice, notice } from "../widgets/blocks";
@@ -21,8 +30,8 @@ export interface Proposal {
   outlook?: string;
   /** Further choices. They call `changed` when `action` would give another result. */
   fields?: (changed: () => void) => Child;
-  /** The way out of a conflict that previewing again cannot resolve. */
-  reload?: { label: string; run: () => void };
+  /** For a form that replaces something whole, and so cannot keep both sides of a conflict: shows the other side. */
+  reload?: () => void;
   done?: () => void;
   /** What the user must tick before confirming. */
   pledge?: string;
@@ -37,6 +46,11 @@ const OVERRIDE_LABELS: Record<Override, string> = {
   may_stop: "Preview the move although it stops the resource",
   may_lose_data: "Preview it although it loses data",
   ignore_power: "I have seen that it is down: preview anyway",
+};
+
+const WINNER_LABELS: Record<Winner, string> = {
+  mine: "Preview with my values where they conflict",
+  theirs: "Preview with their values where they conflict",
 };
 
 function offer(label: string, run: () => void): HTMLElement {
@@ -121,8 +135,21 @@ class ActionDialog {
   }
 
   private async errorView(action: ForcedAction, error: ApiError): Promise<Child> {
+    if (error.code === "conflict" && ("base" in action || "before" in action)) return errorNotice(error, this.waysOut(action));
     const forcible = error.code === "rejected" && (await this.forceHelps(action));
     return errorNotice(error, forcible ? this.offerOverride(action, "force") : this.remedy(error));
+  }
+
+  /** What was typed stays on the page behind the dialog, unless the user chooses to discard it. */
+  private waysOut(action: ForcedAction): Child {
+    const { reload } = this.proposal;
+    const choose = (conflicts: Winner) =>
+      offer(WINNER_LABELS[conflicts], () => void this.preview(undefined, { ...action, conflicts }));
+    const discard = () => {
+      this.dialog.close();
+      reload?.();
+    };
+    return [choose("mine"), reload ? offer("Discard my edits and load the current state", discard) : choose("theirs")];
   }
 
   private offerOverride(action: ForcedAction, override: Override): Child {
@@ -161,29 +188,21 @@ class ActionDialog {
   }
 
   private confirmFailed(error: ApiError): void {
+    const unknown = error.code === "network" || error.code === "unavailable";
+    const advice = "The action may have been applied all the same. Check the history.";
     if (!this.dialog.open) {
-      toast("bad", `${this.proposal.title}: not confirmed`, [error.message]);
+      if (unknown) toast("bad", `${this.proposal.title}: the result is not known`, [error.message, advice]);
+      else toast("bad", `${this.proposal.title}: not applied`, [error.message]);
     } else if (error.code === "conflict") {
-      void this.preview(
-        errorNotice(error, h("p", {}, "Nothing was changed. Check the new preview below before you confirm again.")),
-      );
-    } else if (error.code === "network" || error.code === "unavailable") {
-      this.show(
-        errorNotice(error, h("p", {}, "The action may have been applied all the same. Check the history."), this.remedy(error)),
-      );
+      void this.preview(notice("bad", "Not applied: check the new preview below", h("p", {}, error.message)));
+    } else if (unknown) {
+      this.show(errorNotice(error, h("p", {}, advice), this.remedy(error)));
     } else {
       this.show(errorNotice(error, this.remedy(error)));
     }
   }
 
   private remedy({ code }: ApiError): Child {
-    const { reload } = this.proposal;
-    if (code === "conflict" && reload) {
-      return offer(reload.label, () => {
-        this.dialog.close();
-        reload.run();
-      });
-    }
     return !["forbidden", "rejected", "invalid"].includes(code) && offer("Preview again", () => void this.preview());
   }
 }

@@ -93,7 +93,10 @@ function part(name: string, title: string, content: Child, tool?: Child): HTMLEl
 }
 
 export function previewView(preview: Preview, outlook?: string): Child {
-  const changes = preview.difference.map(({ before, after }) => difference(before, after));
+  const changes = preview.difference.map(({ object, before, after, password_changes }) => [
+    difference(before, after),
+    password_changes && notice("info", "", `A password of ${object} changes. It is not shown.`),
+  ]);
   return [
     assessmentView(preview, "Before you go on"),
     preview.warnings.slice(preview.harms.length).map((warning) => notice("warn", "", warning)),

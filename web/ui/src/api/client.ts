@@ -28,11 +28,25 @@ export function asApiError(thrown: unknown): ApiError {
   return thrown instanceof ApiError ? thrown : new ApiError("failed", String(thrown));
 }
 
-let csrfToken = "";
+export interface Session {
+  user: string;
+  csrf: string;
+}
+
+let session: Session | undefined;
 let sessionEnded = () => {};
 
-export function setCsrfToken(token: string): void {
-  csrfToken = token;
+export function adoptSession(adopted: Session): Session {
+  session = adopted;
+  return session;
+}
+
+/** All tabs share one cookie, so a login in another tab replaces this one's session. Another user's is not taken over. */
+export async function resumeSession(): Promise<Session> {
+  const current = await get<Session>("session");
+  if (!session || current.user === session.user) return adoptSession(current);
+  sessionEnded();
+  throw new ApiError("unauthenticated", `${current.user} has logged in with this browser`);
 }
 
 export function onSessionEnd(listener: () => void): void {
@@ -76,7 +90,15 @@ export async function download(path: string, name: string): Promise<void> {
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
 
-export function post<Answer>(path: string, body: object): Promise<Answer> {
-  const headers = { "Content-Type": "application/json", "X-CSRF-Token": csrfToken };
-  return request(path, { method: "POST", headers, body: JSON.stringify(body) });
+export async function post<Answer>(path: string, body: object): Promise<Answer> {
+  const send = () => {
+    const headers = { "Content-Type": "application/json", "X-CSRF-Token": session?.csrf ?? "" };
+    return request<Answer>(path, { method: "POST", headers, body: JSON.stringify(body) });
+  };
+  try {
+    return await send();
+  } catch (thrown) {
+    if (!session || asApiError(thrown).code !== "cross_site") throw thrown;
+    return resumeSession().then(send);
+  }
 }

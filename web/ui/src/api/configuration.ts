@@ -78,7 +78,7 @@ export type Action =
   | { action: "group" | "members"; id?: string; resource?: string; members: string[]; before?: string[] }
   | { action: "clone"; id: string; resource: string; meta: Values }
   | { action: ConstraintKind; replace: boolean; before?: Values }
-  | { action: "properties" | "defaults" | "attributes"; node?: string; values: Values }
+  | { action: "properties" | "defaults" | "attributes"; node?: string; values: Values; before: Values }
   | { action: "levels"; node: string; levels: string[][]; before: string[][] }
   | { action: "move" | "ban"; resource: string; node?: string; lifetime?: string }
   | { action: "cleanup"; resource?: string; node?: string }
@@ -95,7 +95,9 @@ export type Action =
 
 /** The members that override a refusal. */
 export type Override = "force" | "may_stop" | "may_lose_data" | "ignore_power";
-export type ForcedAction = Action & { [Name in Override]?: true };
+/** Whose value holds where two people have changed the same one. */
+export type Winner = "mine" | "theirs";
+export type ForcedAction = Action & { [Name in Override]?: true } & { conflicts?: Winner };
 
 export interface Step {
   action: string;
@@ -111,6 +113,7 @@ export interface Step {
 export interface Change {
   object: string;
   change: string;
+  password_changes: boolean;
   before: string;
   after: string;
 }

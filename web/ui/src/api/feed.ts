@@ -1,8 +1,7 @@
 // Follows the event stream: keeps the newest overview, notices when it is no longer current, and reconnects.
 
-import { type ApiError, errorOf, PREFIX } from "./client";
+import { type ApiError, errorOf, PREFIX, resumeSession } from "./client";
 import type { Overview } from "./overview";
-import { resumeSession } from "./session";
 
 const SILENCE_LIMIT_MS = 7000; // The server sends an event at least every 2 s.
 const RETRY_MS = 2000;

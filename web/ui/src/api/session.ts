@@ -1,15 +1,4 @@
-import { get, post, setCsrfToken } from "./client";
+import { adoptSession, post, type Session } from "./client";
 
-export interface Session {
-  user: string;
-  csrf: string;
-}
-
-function adopt(session: Session): Session {
-  setCsrfToken(session.csrf);
-  return session;
-}
-
-export const resumeSession = () => get<Session>("session").then(adopt);
-export const logIn = (user: string, password: string) => post<Session>("login", { user, password }).then(adopt);
+export const logIn = (user: string, password: string) => post<Session>("login", { user, password }).then(adoptSession);
 export const logOut = () => post<object>("logout", {});

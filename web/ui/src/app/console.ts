@@ -55,6 +55,8 @@ export class Console {
   private draw(): void {
     const { overview, connection } = this.feed;
     const live = connection.state === "live";
+    // Someone else has logged in with another tab.
+    if (live && overview?.user.name !== this.user) return void this.logInAgain();
     const keepFocus = focusKeeper();
     if (overview) learnGroups(overview.resources);
     patch(this.header, header(overview?.cluster, this.user));

@@ -1,7 +1,7 @@
 // The login form. It is a modal dialog that hides the page, so what was typed there survives the end of a session.
 
-import { asApiError } from "../api/client";
-import { logIn, type Session } from "../api/session";
+import { asApiError, type Session } from "../api/client";
+import { logIn } from "../api/session";
 import { h } from "../dom/build";
 import { notice } from "../widgets/blocks";
 import { field, input } from "../widgets/fields";

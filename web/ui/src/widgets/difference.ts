@@ -31,13 +31,3 @@ export function difference(before: string, after: string): HTMLElement {
   const lines = compare(linesOf(before), linesOf(after)).map(([sign, text]) => h(TAGS[sign], {}, `${sign} ${text}\n`));
   return h("pre", { class: "difference" }, lines);
 }
-
-/** Only the lines that differ, and their neighbours. */
-export function shortDifference(before: string, after: string): HTMLElement {
-  const all = compare(linesOf(before), linesOf(after));
-  const near = (index: number) => all.slice(Math.max(0, index - 2), index + 3).some(([sign]) => sign !== " ");
-  const lines = all.map(([sign, text], index) =>
-    near(index) ? h(TAGS[sign], {}, `${sign} ${text}\n`) : near(index - 1) && h("span", {}, "  …\n"),
-  );
-  return h("pre", { class: "difference" }, lines);
-}

@@ -18,8 +18,7 @@ function help({ summary, description }: Parameter): Child {
 /** For names that the metadata does not know. */
 const SECRET_NAME = /pass|secret|token|key|community/i;
 
-/** A fencing device is of no use until it knows its nodes. */
-const ALWAYS_SHOWN = ["pcmk_host_list", "pcmk_host_map"];
+const MASK = "******";
 
 export class AttributeFields {
   readonly element = h("div", { class: "stack" });
@@ -27,6 +26,7 @@ export class AttributeFields {
   private readonly current: Map<string, string>;
   private readonly controls = new Map<string, HTMLElement>();
   private specifications: Parameter[] = [];
+  private usual: string[] = [];
 
   constructor(
     private readonly noun: string,
@@ -41,8 +41,9 @@ export class AttributeFields {
     return Object.fromEntries(this.current);
   }
 
-  /** Values that the metadata does not know keep a field of their own. */
-  describe(specifications: Parameter[]): void {
+  /** Values that the metadata does not know keep a field of their own. The `usual` ones are not folded away. */
+  describe(specifications: Parameter[], usual: string[] = []): void {
+    this.usual = usual;
     this.specifications = specifications;
     this.draw();
   }
@@ -56,12 +57,17 @@ export class AttributeFields {
   private draw(): void {
     const known = new Set(this.specifications.map(({ name }) => name));
     const others = [...this.current.keys()].filter((name) => !known.has(name)).map((name) => ({ name }));
-    const isMain = ({ name, required }: Parameter) =>
-      ALWAYS_SHOWN.includes(name) || required === true || this.current.has(name) || this.inherited.has(name);
+    const isMain = ({ name, required, deprecated }: Parameter) =>
+      (this.usual.includes(name) && !deprecated) || required === true || this.current.has(name) || this.inherited.has(name);
+    const rank = ({ name, required }: Parameter) => {
+      if (this.usual.includes(name)) return this.usual.indexOf(name);
+      return required ? -1 : this.usual.length;
+    };
+    const first = this.specifications.filter(isMain).sort((a, b) => rank(a) - rank(b));
     const main = h(
       "div",
       { class: "fields" },
-      [...this.specifications.filter(isMain), ...others].map((each) => this.field(each)),
+      [...first, ...others].map((each) => this.field(each)),
     );
     const optional = this.specifications.filter((each) => !isMain(each) && !each.deprecated).map((each) => this.field(each));
     const summary = optional.length > 0 ? `Optional ${this.noun}s (${optional.length})` : `Other ${this.noun}s`;
@@ -74,10 +80,26 @@ export class AttributeFields {
   private field(specification: Parameter): HTMLElement {
     const { name, deprecated } = specification;
     const required = specification.required && !this.inherited.has(name);
-    const control = this.control(specification);
+    const [control, tools] = this.current.get(name) === MASK ? this.hiddenPassword(name) : [this.control(specification)];
     control.ariaRequired = String(required === true);
     this.controls.set(name, control);
-    return field([name, required && muted(" (required)"), deprecated && [" ", tag("deprecated")]], control, help(specification));
+    return field([name, required && muted(" (required)"), deprecated && [" ", tag("deprecated")]], control, [
+      tools,
+      help(specification),
+    ]);
+  }
+
+  /** The mask is not put into the field, so that no part of it can become the password. */
+  private hiddenPassword(name: string): [HTMLElement, HTMLElement] {
+    const removal = h("input", { type: "checkbox", name: `remove-${name}`, on: { change: () => changed() } });
+    const placeholder = "Set. Type to replace it";
+    const control = input({ name, type: "password", autocomplete: "new-password", placeholder }, () => changed());
+    const changed = () => {
+      control.disabled = removal.checked;
+      if (removal.checked) this.current.delete(name);
+      else this.current.set(name, control.value || MASK);
+    };
+    return [control, h("label", { class: "removal" }, removal, "Remove this password")];
   }
 
   private control(specification: Parameter): HTMLElement {
@@ -90,6 +112,16 @@ export class AttributeFields {
       return text === "" ? this.current.delete(name) : this.current.set(name, text);
     };
     const choices = choicesOf(specification);
+    // An input would drop the line breaks.
+    if (value.includes("\n")) {
+      const area: HTMLTextAreaElement = h(
+        "textarea",
+        { name, rows: 4, spellcheck: "false", on: { input: () => typedLines() } },
+        value,
+      );
+      const typedLines = () => (area.value === "" ? this.current.delete(name) : this.current.set(name, area.value));
+      return area;
+    }
     if (choices.length === 0) {
       return input(
         {

@@ -7,18 +7,11 @@ import type { Page } from "../../app/page";
 import { type Child, h } from "../../dom/build";
 import { patch } from "../../dom/patch";
 import { button, empty, errorNotice, notice, padded, pageHeading, panel } from "../../widgets/blocks";
-import { difference } from "../../widgets/difference";
 import { editorForm, readOnlyNotice, SettingsFields } from "./form";
-import { changedSettings, mergeSettings } from "./merge";
 
 interface Draft {
   definition: Definition;
   fields: SettingsFields;
-}
-
-function mergedNotice(before: Definition, after: Definition): HTMLElement {
-  const advice = h("p", {}, "The form now has your edits on top of their change, shown below. Check it and preview again.");
-  return notice("warn", `Someone else changed ${after.id} while you edited it`, advice, difference(before.text, after.text));
 }
 
 function unshownParts({ id, template, complete }: Definition): Child {
@@ -35,7 +28,7 @@ export class EditPage implements Page {
   readonly element: HTMLElement;
   private readonly id: string;
   private readonly accessNote = h("div");
-  private readonly notes = h("div", { class: "stack", tabindex: -1 });
+  private readonly notes = h("div", { class: "stack" });
   private readonly body = h("div", {}, empty("Loading…"));
   private draft: Draft | undefined;
 
@@ -59,20 +52,16 @@ export class EditPage implements Page {
   }
 
   hasUnsavedInput(): boolean {
-    return this.draft !== undefined && Object.keys(changedSettings(this.draft.definition, this.draft.fields.values)).length > 0;
+    return this.draft !== undefined && Object.keys(this.draft.fields.changed).length > 0;
   }
 
-  /** Reads the definition. What was edited so far is carried over. */
   private async load(): Promise<void> {
     try {
       const definition = await getDefinition(this.id);
-      const old = this.draft;
-      const settings = old ? mergeSettings(old.definition, old.fields.values, definition) : definition;
-      const fields = new SettingsFields(settings, definition.inherited);
+      const fields = new SettingsFields(definition, definition.inherited);
       const metadataNote = await this.describe(fields, definition.agent);
-      patch(this.notes, old && mergedNotice(old.definition, definition), metadataNote, unshownParts(definition));
+      patch(this.notes, metadataNote, unshownParts(definition));
       this.show({ definition, fields });
-      if (old) this.notes.focus();
     } catch (thrown) {
       patch(
         this.notes,
@@ -85,7 +74,7 @@ export class EditPage implements Page {
           ),
         ),
       );
-      if (!this.draft) this.body.replaceChildren();
+      this.body.replaceChildren();
     }
   }
 
@@ -93,7 +82,7 @@ export class EditPage implements Page {
   private async describe(fields: SettingsFields, agent: string): Promise<Child> {
     try {
       if (agent) fields.describe(await getAgent(agent));
-      else fields.describe({ parameters: [], meta: (await getSettings()).defaults.options });
+      else fields.describe({ name: "", parameters: [], meta: (await getSettings()).defaults.options });
       return undefined;
     } catch (thrown) {
       return notice("warn", `The metadata of ${agent} could not be read`, h("p", {}, asApiError(thrown).message));
@@ -120,8 +109,7 @@ export class EditPage implements Page {
     propose({
       title: `Change ${this.id}`,
       verb: "Apply",
-      action: () => ({ action: "edit", resource: this.id, base: definition.base, ...changedSettings(definition, fields.values) }),
-      reload: { label: "Merge my edits into the current definition", run: () => void this.load() },
+      action: () => ({ action: "edit", resource: this.id, base: definition.base, ...fields.changed }),
       done: () => this.leave(),
     });
   }

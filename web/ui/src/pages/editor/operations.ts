@@ -24,7 +24,8 @@ export class OperationFields {
   private readonly addButton = button([icon("plus"), "Add operation"], () => this.add({}).querySelector("input")?.focus(), {
     class: "small",
   });
-  private readonly current = new Set<Map<string, string>>();
+  /** Each with the position that it had when the form was opened; empty for a new one. */
+  private readonly current = new Map<Map<string, string>, string>();
   private touched = false;
 
   constructor(operations: Values[]) {
@@ -41,11 +42,13 @@ export class OperationFields {
       this.rows,
       h("p", {}, this.addButton),
     );
-    for (const operation of operations) this.add(operation);
+    for (const [position, operation] of operations.entries()) this.add(operation, String(position));
   }
 
   get values(): Values[] {
-    return [...this.current].filter(({ size }) => size > 0).map((operation) => Object.fromEntries(operation));
+    return [...this.current]
+      .filter(([{ size }]) => size > 0)
+      .map(([operation, replaces]) => ({ ...Object.fromEntries(operation), replaces }));
   }
 
   /** Takes an agent's advice, unless the user has edited the operations. */
@@ -56,7 +59,7 @@ export class OperationFields {
     for (const operation of operations) this.add(operation);
   }
 
-  private add(values: Values): HTMLElement {
+  private add(values: Values, position = ""): HTMLElement {
     const operation = new Map(Object.entries(values));
     const fields = COLUMNS.map(({ key, label, usual }) => {
       const changed = (text: string) => (text.trim() === "" ? operation.delete(key) : operation.set(key, text.trim()));
@@ -74,7 +77,7 @@ export class OperationFields {
     };
     const removeButton = button(icon("cross"), remove, { class: "quiet square", "aria-label": "Remove operation" });
     const row = h("div", { class: "operation", role: "group" }, fields, removeButton, detail(others.join(" ")));
-    this.current.add(operation);
+    this.current.set(operation, position);
     this.rows.append(row);
     return row;
   }

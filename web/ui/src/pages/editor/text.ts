@@ -6,23 +6,12 @@ import { type ConfigurationText, getText } from "../../api/configuration";
 import type { Overview } from "../../api/overview";
 import { address } from "../../app/addresses";
 import type { Page } from "../../app/page";
-import { type Child, h } from "../../dom/build";
+import { h } from "../../dom/build";
 import { patch } from "../../dom/patch";
-import { button, codeBlock, disclosure, errorNotice, notice, pageHeading } from "../../widgets/blocks";
+import { button, errorNotice, pageHeading } from "../../widgets/blocks";
 import { CodeEditor } from "../../widgets/code_editor";
-import { shortDifference } from "../../widgets/difference";
+import { ask } from "../../widgets/question";
 import { editorForm, readOnlyNotice } from "./form";
-
-function keptEdits(original: string, edited: string): HTMLElement {
-  const advice = h("p", {}, "The editor now has the current text. These were your edits; make again those that you still want.");
-  return notice(
-    "warn",
-    "Your edits were not applied",
-    advice,
-    shortDifference(original, edited),
-    disclosure("Your whole text", codeBlock(edited)),
-  );
-}
 
 export class TextPage implements Page {
   readonly title = "Configuration";
@@ -45,7 +34,7 @@ export class TextPage implements Page {
     const form = editorForm(
       [this.errors, this.editor.element],
       () => this.review(),
-      button("Discard edits and reload", () => void this.load()),
+      button("Discard edits and reload", () => this.discard()),
     );
     this.element = h("div", { class: "stack wide-gaps" }, heading, this.accessNote, this.notes, form);
     void this.load();
@@ -59,13 +48,18 @@ export class TextPage implements Page {
     return this.original !== undefined && this.area.value !== this.original.text;
   }
 
-  private async load(note?: Child): Promise<void> {
+  private discard(): void {
+    if (this.hasUnsavedInput()) ask("Discard your edits?", "Discard", () => void this.load());
+    else void this.load();
+  }
+
+  private async load(): Promise<void> {
     this.area.readOnly = true;
     try {
       const { text, base } = await getText(this.id);
       this.area.value = text;
       this.original = { text: this.area.value, base }; // A text area normalizes line ends.
-      patch(this.notes, note);
+      patch(this.notes);
       this.showError();
     } catch (thrown) {
       patch(this.notes, errorNotice(asApiError(thrown)));
@@ -86,8 +80,8 @@ export class TextPage implements Page {
       title: "Change the configuration",
       verb: "Apply",
       action: () => ({ action: "text", text, base: original.base }),
-      reload: { label: "Load the current text and show my edits", run: () => void this.load(keptEdits(original.text, text)) },
-      done: () => void this.load(),
+      // The dialog can be closed while it applies, and the user may have typed more since.
+      done: () => this.area.value === text && void this.load(),
       previewed: (error) => this.showError(error),
     });
   }

@@ -13,6 +13,8 @@ export interface Form {
   about: string;
   content: Child;
   action: () => Action;
+  /** It changes single values, so it can keep someone else's. */
+  merges?: boolean;
 }
 
 export abstract class FormPage implements Page {
@@ -50,14 +52,14 @@ export abstract class FormPage implements Page {
     return this.isEdited();
   }
 
-  private show({ about, content, action }: Form, readOnly: boolean): void {
+  private show({ about, content, action, merges }: Form, readOnly: boolean): void {
     const untouched = JSON.stringify(action());
     this.isEdited = () => JSON.stringify(action()) !== untouched;
     const done = () => {
       this.isEdited = () => false;
       location.hash = this.back;
     };
-    const reload = { label: "Discard my edits and load the current state", run: () => this.load() };
+    const reload = merges ? undefined : () => this.load();
     const review = () => propose({ title: this.title, verb: "Apply", action, done, reload });
     const form = editorForm(h("section", { class: "panel" }, padded(content)), review, button("Cancel", done));
     this.element.replaceChildren(...toNodes([pageHeading(this.title, about), readOnlyNotice(readOnly), form]));

@@ -32,7 +32,8 @@ export class ValuesPage extends FormPage {
     return {
       about: "Empty a field to delete its value. Further sets, such as those with rules, are edited as text.",
       content: fields.element,
-      action: () => ({ action: node ? "attributes" : scope, node, values: changedValues(values, fields.values) }),
+      merges: true,
+      action: () => ({ action: node ? "attributes" : scope, node, values: changedValues(values, fields.values), before: values }),
     };
   }
 }

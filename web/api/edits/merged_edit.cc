@@ -1,0 +1,240 @@
+#include "web/api/edits/merged_edit.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "admin/edit/merge.h"
+#include "admin/edit/redactor.h"
+#include "admin/language/format.h"
+#include "admin/language/xml.h"
+#include "base/sha256.h"
+#include "base/text.h"
+#include "web/api/mask.h"
+
+namespace systole::web {
+namespace {
+
+// A value of "base": the digests of the masked statement and of the passwords, and the definition.
+struct BaseValue {
+  explicit BaseValue(std::string_view value)
+      : statement(take_until(value, '.')), passwords(take_until(value, ' ')), definition(value) {}
+  std::string_view statement, passwords, definition;
+};
+
+BaseValue value_in(const NamedValues& base, const std::string& key) {
+  const auto found = base.find(key);
+  return BaseValue(found == base.end() ? std::string_view() : found->second);
+}
+
+// Of what a text says about each object, whatever its layout. Several lines may add to one object.
+NamedValues statement_digests(const crm::ReadObjects& read) {
+  constexpr std::size_t kDigits = 16;
+  NamedValues digests;
+  for (const crm::Object& object : read.objects) digests[key_of(object)] += cib::to_xml(object.node());
+  Sha256 sha;
+  for (auto& [key, value] : digests) {
+    sha.add(value);
+    value = hex(sha.finish()).substr(0, kDigits);
+  }
+  return digests;
+}
+
+// The values of "base" without the definitions.
+NamedValues fingerprints(const crm::ReadObjects& shown, const ObjectsByKey& real,
+                         const SecretNames& declared) {
+  NamedValues prints = statement_digests(shown);
+  for (auto& [key, print] : prints)
+    print += '.' + (real.contains(key) ? secrets_digest(real.at(key), declared) : "");
+  return prints;
+}
+
+// One side of the merge of one object.
+class ObjectSide {
+ public:
+  explicit ObjectSide(pugi::xml_node object) {
+    tree_.append_child("configuration").append_child("objects").append_copy(object);
+  }
+  pugi::xml_node root() const { return tree_.first_child(); }
+  pugi::xml_node object() const { return root().first_child().first_child(); }  // Null: it does not exist.
+
+ private:
+  pugi::xml_document tree_;
+};
+
+// Each statement of such an object adds to it, so it is never wholly absent.
+bool adds_up(const crm::Object& object) {
+  return object.kind->attribute_set || object.kind->keyword == "node";
+}
+
+void add_earlier_statement(pugi::xml_node earlier, const ObjectSide& later) {
+  const ObjectSide nothing(earlier);
+  nothing.object().remove_children();
+  (void)crm::merge_configuration(nothing.root(), ObjectSide(earlier).root(), later.root());
+}
+
+// Rules, resource sets and fencing levels have no names, so a text numbers their ids by position.
+std::size_t numbered_parts(pugi::xml_node object) {
+  std::size_t count = 0;
+  if (object)
+    crm::walk(object, [&](pugi::xml_node part) {
+      count += !part.attribute("name") && !crm::names_object(part) && part.next_sibling(part.name());
+    });
+  return count;
+}
+
+// Two masks read alike, so the merge would not see that a password has changed.
+constexpr std::string_view kNewPassword = " (with a password that may be new)";
+
+void mark_passwords(pugi::xml_node object, bool marked) {
+  if (!object) return;
+  crm::walk(object, [&](pugi::xml_node part) {
+    std::string value(crm::attr(part, "value"));
+    if (!crm::has_mask(value)) return;
+    if (value.ends_with(kNewPassword)) value.resize(value.size() - kNewPassword.size());
+    crm::set_attr(part, "value", marked ? value + std::string(kNewPassword) : value);
+  });
+}
+
+// Changes `winner` in place. Returns the conflicts, in which its values have stayed.
+crm::Words merge_sides(const ObjectSide& base, const ObjectSide& other, const ObjectSide& winner) {
+  const std::size_t parts = numbered_parts(base.object());
+  if (base.object() && other.object() && winner.object() &&
+      (numbered_parts(other.object()) != parts || numbered_parts(winner.object()) != parts) &&
+      !crm::same_tree(base.object(), winner.object()) && !crm::same_tree(other.object(), winner.object()))
+    return {
+        "it was changed here and meanwhile, and one of the changes adds or removes a rule, a set or a level"};
+  crm::Words conflicts;
+  for (crm::Conflict& each : crm::merge_configuration(base.root(), other.root(), winner.root()))
+    conflicts.push_back(std::move(each.what));
+  return conflicts;
+}
+
+using Statements = std::map<std::string, std::vector<crm::Object*>>;
+
+Statements statements_by_key(crm::ReadObjects& read) {
+  Statements statements;
+  for (crm::Object& object : read.objects) statements[key_of(object)].push_back(&object);
+  return statements;
+}
+
+struct MergedObject {
+  std::optional<crm::Object> object;  // Nothing: it is deleted.
+  crm::Words conflicts;
+};
+
+// `opened` and `theirs` are null where the object does not exist.
+MergedObject merge_object(pugi::xml_node opened, const std::vector<crm::Object*>& my_statements,
+                          const crm::Object* theirs, bool has_new_password, Winner winner) {
+  const crm::Object& model = my_statements.empty() ? *theirs : *my_statements.back();
+  const ObjectSide mine(my_statements.empty() ? pugi::xml_node() : model.node());
+  const ObjectSide live(theirs == nullptr ? pugi::xml_node() : theirs->node());
+  const ObjectSide base(!opened && adds_up(model) ? model.node() : opened);
+  if (!opened) base.object().remove_children();
+  for (const crm::Object* earlier : my_statements | std::views::reverse | std::views::drop(1))
+    add_earlier_statement(earlier->node(), mine);
+  if (has_new_password) mark_passwords(live.object(), true);
+
+  const ObjectSide& result = winner == Winner::kMine ? mine : live;
+  MergedObject merged{.conflicts = merge_sides(base, winner == Winner::kMine ? live : mine, result)};
+  if (!result.object()) return merged;
+  if (has_new_password) mark_passwords(result.object(), false);
+  merged.object = crm::Object{model.kind,
+                              std::make_unique<pugi::xml_document>(),
+                              model.warnings,
+                              model.given_ids,
+                              model.provider_assumed,
+                              model.line};
+  merged.object->document->append_copy(result.object());
+  if (theirs != nullptr) merged.object->given_ids.insert(theirs->given_ids.begin(), theirs->given_ids.end());
+  return merged;
+}
+
+}  // namespace
+
+ObjectsByKey objects_by_key(const cib::Document& document) {
+  ObjectsByKey objects;
+  for (const pugi::xml_node object : crm::Configuration(document.root()).objects())
+    objects.emplace(crm::describe(object), object);
+  return objects;
+}
+
+// A parsed object has no section around it, so crm::describe() would not know all kinds.
+std::string key_of(const crm::Object& object) {
+  return fmt::format("{}:{}", object.kind->keyword, crm::object_id(object.node()));
+}
+
+Winner read_winner(Members& members) {
+  const std::string winner = members.choice("conflicts", {"mine", "theirs"});
+  if (winner.empty()) return Winner::kNobody;
+  return winner == "mine" ? Winner::kMine : Winner::kTheirs;
+}
+
+Error conflict_error(const crm::Words& conflicts) {
+  return {Errc::kConflict,
+          fmt::format("Someone else has changed the same thing since you opened it. Nothing was changed\n{}",
+                      fmt::join(conflicts, "\n"))};
+}
+
+NamedValues base_of(const crm::ReadObjects& shown, const ObjectsByKey& real, const SecretNames& declared) {
+  NamedValues base = fingerprints(shown, real, declared);
+  for (const crm::Object& object : shown.objects) {
+    pugi::xml_document section;
+    const pugi::xml_node placed =
+        section.append_child(std::string(object.kind->section).c_str()).append_copy(object.node());
+    base[key_of(object)] += ' ' + crm::format_object(placed, {object.given_ids});
+  }
+  return base;
+}
+
+std::string_view opened_definition(std::string_view value) { return BaseValue(value).definition; }
+
+Result<crm::Object> opened_object(const std::string& key, std::string_view value) {
+  for (crm::Object& object : crm::read_objects(opened_definition(value), false).objects)
+    if (key_of(object) == key) return std::move(object);
+  return fail(Errc::kInvalidArgument, "The member \"base\" must be sent back as it was received");
+}
+
+Result<void> merge_edit(const NamedValues& base, crm::ReadObjects& mine, crm::ReadObjects present,
+                        const ObjectsByKey& real, const SecretNames& declared, Winner winner) {
+  const NamedValues now = fingerprints(present, real, declared);
+  NamedValues edited = statement_digests(mine);
+  for (const auto& [key, value] : base) edited.try_emplace(key);
+  for (crm::Object& object : present.objects) object.line = 0;
+  Statements my_statements = statements_by_key(mine), their_statements = statements_by_key(present);
+  std::map<std::string, std::optional<crm::Object>> replacements;
+  crm::Words conflicts;
+  for (const auto& [key, digest] : edited) {
+    const BaseValue was = value_in(base, key), is = value_in(now, key);
+    if (was.statement == is.statement && was.passwords == is.passwords) continue;
+    crm::Object* theirs = is.statement.empty() ? nullptr : their_statements.at(key).front();
+    std::optional<crm::Object>& replacement = replacements[key];
+    if (digest == was.statement || (digest.empty() && theirs == nullptr)) {
+      if (theirs != nullptr) replacement = std::move(*theirs);
+      continue;
+    }
+    const auto opened = base.contains(key) ? opened_object(key, base.at(key))
+                                           : crm::Object{.document = std::make_unique<pugi::xml_document>()};
+    if (!opened) return fail(opened.error());
+    MergedObject merged = merge_object(opened->node(), my_statements[key], theirs,
+                                       base.contains(key) && was.passwords != is.passwords, winner);
+    replacement = std::move(merged.object);
+    if (!base.contains(key) && !merged.conflicts.empty() && !adds_up(*theirs))
+      merged.conflicts = {"it exists already, and is not among the objects that you opened"};
+    for (const std::string& each : merged.conflicts) conflicts.push_back(fmt::format("{}: {}", key, each));
+    if (!merged.conflicts.empty())
+      mine.warnings.push_back(
+          fmt::format("Someone else has changed {} too. Where the changes conflict, {}", key,
+                      winner == Winner::kMine ? "theirs is undone" : "yours is left out"));
+    else if (base.contains(key) && was.statement != is.statement)
+      mine.warnings.push_back(
+          fmt::format("Someone else has changed {} since you opened it. That change stays", key));
+  }
+  if (winner == Winner::kNobody && !conflicts.empty()) return fail(conflict_error(conflicts));
+  std::erase_if(mine.objects,
+                [&](const crm::Object& object) { return replacements.contains(key_of(object)); });
+  for (auto& [key, object] : replacements)
+    if (object) mine.objects.push_back(std::move(*object));
+  return {};
+}
+
+}  // namespace systole::web
