@@ -14,10 +14,13 @@ void Board::take(const std::string& node, const ipc::exam::Results& results, std
   for (const std::string& resource : results.gone()) member.reports.erase(resource);
   for (const ipc::exam::Report& report : results.reports()) member.reports[report.resource()] = report;
   if (results.anew() || !results.gone().empty() || !results.reports().empty()) comparison_.reset();
+  const auto works = [](const ipc::exam::Server& server) {
+    return server.state() == ipc::exam::Server::PRIMARY || server.state() == ipc::exam::Server::REPLICATING;
+  };
   const auto before = std::exchange(member.servers, {});
   for (const ipc::exam::Server& told : results.servers()) {
     const auto known = before.find(told.resource());
-    const bool stays = known != before.end() && known->second.told.state() == told.state();
+    const bool stays = known != before.end() && works(known->second.told) == works(told);
     member.servers[told.resource()] = {told, stays ? known->second.since : now};
   }
 }

@@ -19,7 +19,7 @@ class Board {
  private:
   struct Server {
     ipc::exam::Server told;
-    std::int64_t since = 0;  // It has been in its state.
+    std::int64_t since = 0;  // It has worked, or has not.
   };
   struct Member {
     Reports reports;

@@ -74,5 +74,20 @@ TEST_F(StandbyBoard, AVerdictNeedsBothNodesAndOneDefinition) {
   EXPECT_THAT(told(), IsEmpty());
 }
 
+TEST_F(StandbyBoard, OnlyReplicationEndsTheTimeOfABrokenReplica) {
+  const auto since_after = [&](ipc::exam::Server::State state, std::int64_t now) {
+    ipc::exam::Results results;
+    results.add_servers()->set_state(state);
+    board_.take("n2", results, now);
+    ipc::Memory memory;
+    board_.recall(memory, Board::Detail::kProblems);
+    return memory.copies(0).since();
+  };
+  EXPECT_EQ(since_after(ipc::exam::Server::BROKEN, 10), 10);
+  EXPECT_EQ(since_after(ipc::exam::Server::SYNCING, 15), 10);
+  EXPECT_EQ(since_after(ipc::exam::Server::BROKEN, 20), 10);
+  EXPECT_EQ(since_after(ipc::exam::Server::REPLICATING, 25), 25);
+}
+
 }  // namespace
 }  // namespace systole::controller::standby

@@ -57,7 +57,9 @@ void read_mysql_replica(Fields fields, Server& server) {
 
 void read_redis_replica(Fields fields, Server& server) {
   if (fields["role"] != "slave") return set_broken(server, "it has no source");
-  if (fields["master_sync_in_progress"] == "1") return server.set_state(Server::SYNCING);
+  // A replica that the primary refuses asks again each second, and calls each try a synchronization.
+  if (fields["master_sync_in_progress"] == "1" && fields["master_sync_total_bytes"] != "-1")
+    return server.set_state(Server::SYNCING);
   if (fields["master_link_status"] != "up") return set_broken(server, "its link to the primary is down");
   server.set_state(Server::REPLICATING);
 }
