@@ -22,7 +22,8 @@ def _wrong_findings(found: list[list[str]], design: Design, truth: Truth) -> Ite
         standbys = allowed(design, name, truth.answering(CACHE)) - hosts if hosts else set()
         due = "wrong" if len(hosts) == 1 and standbys <= paths.keys() else "note"
         for node in sorted(standbys & paths.keys()):
-            own = [each for each in found if each[1:3] == [NOT_READY, name] and node in each[3].split() and paths[node] in each[3]]
+            own = [each for each in found if each[1:3] == [NOT_READY, name] and f"on {node}, " in each[3]
+                   and paths[node] in each[3]]
             found = [each for each in found if each not in own]
             if not own:
                 yield f"does not say that {node} lacks {paths[node]} for {name}"
