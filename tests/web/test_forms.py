@@ -131,7 +131,7 @@ def facts(element, path=""):
 
 def random_edit(dice, xml, operations):
     """A field, what is typed into it, and the end of the path that must then have this value."""
-    own = f"instance_attributes{xml.count('-ruled\">') + 1}"
+    own = "instance_attributes2" if "<rule" in xml else "instance_attributes1"
     edits = [("input[name=description]", "new words", "@description"), ("[name=fake]", "it's new", f"/{own}/fake@value"),
              ("[name=passwd]", "hunter44", f"/{own}/passwd@value"), ("input[name=op_sleep]", "", f"/{own}/op_sleep@value"),
              ("input[name=health-check]", "tcp://127.0.0.1:9", "/meta_attributes1/health-check@value")]

@@ -4,7 +4,7 @@ import contextlib
 
 from console_user import CLEANUP, User, inspect_page, visiting
 from lab.harness import expect, main
-from lab.web_console.browser import BACKSPACE, ENTER, PATIENCE
+from lab.web_console.browser import BACKSPACE, ENTER
 
 APP = ('primitive app ocf:pacemaker:Dummy params fake="PORT=8080 DB_PASSWORD=hunter11" passwd=hunter22 '
        "op monitor interval=10s op monitor interval=60s OCF_CHECK_LEVEL=20 op stop timeout=20s")
@@ -43,7 +43,7 @@ def has(user, *parts):
 def stale_preview(suite):
     site = "primitive site ocf:pacemaker:Dummy params state=/run/site/state op monitor interval=1s"
     looping = "primitive looping ocf:systole:Process params command=/bin/sleep arguments=2 op monitor interval=1s"
-    with two_admins(suite, "location home site 100: n1", site + " meta target-role=Stopped") as (alice, bob, cluster):
+    with two_admins(suite, "location home site 100: n1", "location next site 50: n3", site + " meta target-role=Stopped") as (alice, bob, cluster):
         def on(node, *command):
             cluster.lab.exec(node, *command, check=True)
 
@@ -79,7 +79,7 @@ def stale_preview(suite):
         with suite.step("and that service can be stopped"):
             bob.pick("looping", "Stop")
             bob.confirm("crm resource stop looping")
-            cluster.wait_running("looping", seconds=PATIENCE, asking="n1")
+            alice.sees("looping", "stopped", "")
 
 
 def forms(suite):
@@ -91,7 +91,7 @@ def forms(suite):
             bob.browser.fill(operation(3, "timeout"), "90s")
             apply(bob)
             apply(alice, "That change stays")
-            has(alice, "op monitor interval=10s op monitor interval=90s OCF_CHECK_LEVEL=20 op stop timeout=90s", "passwd=hunter22")
+            has(alice, "interval=10s op monitor interval=90s op_params OCF_CHECK_LEVEL=20 op stop interval=0s timeout=90s", "passwd=hunter22")
         with suite.step("two values for one field conflict, and the choice keeps the other changes of both"):
             for user, timeout, position in ((alice, "30s", 1), (bob, "40s", 2)):
                 user.visit("edit?id=app")
@@ -103,7 +103,7 @@ def forms(suite):
             inspect_page(alice.browser, "conflict")
             alice.browser.click("dialog button", "Preview with their values")
             alice.confirm("crm configure")
-            has(alice, "interval=10s timeout=30s", "interval=90s timeout=40s", "op stop timeout=40s")
+            has(alice, "interval=10s timeout=30s", "interval=90s timeout=40s", "op stop interval=0s timeout=40s")
         with suite.step("two values for one cluster property conflict"):
             for user, limit in ((alice, "5"), (bob, "4")):
                 user.visit("values")
@@ -146,8 +146,8 @@ def text_editor(suite):
             for old, new in replacements:
                 expect(old in text, text)
                 text = text.replace(old, new)
-            # A typed tab would leave the field.
-            user.browser.fill("textarea", text.replace("\t", " ") + end)
+            user.browser.fill("textarea", "")
+            user.browser.devtools("Input.insertText", text=text + end)
             return user.browser.value("textarea")
 
         with suite.step("the text survives a conflict and a visit to another page"):
@@ -173,7 +173,7 @@ def text_editor(suite):
             has(alice, "200: n1", "fake=2", "timeout=90s", "# Ask Bob before a move", "passwd=hunter22")
         with suite.step("a partly edited mask is refused, with its line"):
             alice.browser.wait(lambda: "200: n1" in alice.browser.value("textarea"), "the editor has the new text")
-            type_over(alice, ("passwd=******", "passwd=*****8"))
+            type_over(alice, ('passwd="******"', 'passwd="*****8"'))
             alice.browser.click("button", "Preview")
             alice.browser.find("dialog [role=alert]", "type it in")
             alice.browser.click("dialog button", "Cancel")

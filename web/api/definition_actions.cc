@@ -1,6 +1,7 @@
 #include "web/api/definition_actions.h"
 
 #include "admin/edit/fit.h"
+#include "admin/edit/redactor.h"
 #include "admin/language/kinds.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
@@ -200,8 +201,8 @@ Result<Action> read_values(ActionRequest& request, crm::SetAttributes::Of owner)
                   "The value of {} has a part of the mask ({}); type the whole password", name,
                   crm::kObscured);
     if (!members.has("before") || present[name] == before[name] || present[name] == value) continue;
-    conflicts.push_back(
-        fmt::format("{} was set to '{}' here and to '{}' meanwhile", name, value, present[name]));
+    conflicts.push_back(fmt::format("{} was set to '{}' here and to '{}' meanwhile", name,
+                                    crm::has_mask(present[name]) ? crm::kObscured : value, present[name]));
     if (winner == Winner::kTheirs) change.values.erase(name);
   }
   if (winner == Winner::kNobody && !conflicts.empty()) return fail(conflict_error(conflicts));

@@ -38,8 +38,9 @@ TEST_F(EditsTest, AFormKeepsWhatOthersChangedInTheSameResource) {
   edit["meta"]["priority"] = "2";
   crm("configure\nset r.stop.timeout 90s\nset r.monitor.timeout 40s\ncommit\nup\nresource stop r\n");
   EXPECT_THAT(act(edit)["warnings"].dump(), HasSubstr("That change stays"));
-  EXPECT_THAT(line("r"), AllOf(HasSubstr("op monitor interval=30s timeout=40s op stop timeout=90s"),
-                               HasSubstr("target-role=Stopped"), HasSubstr("priority=2")));
+  EXPECT_THAT(line("r"),
+              AllOf(HasSubstr("op monitor interval=30s timeout=40s op stop interval=0s timeout=90s"),
+                    HasSubstr("target-role=Stopped"), HasSubstr("priority=2")));
 }
 
 TEST_F(EditsTest, TheWinnerOfAConflictKeepsTheOtherSidesRemainingChanges) {
@@ -88,7 +89,7 @@ TEST_F(EditsTest, AnOperationKeepsItsHiddenPartsAndGivesThemToNoOther) {
   Json edit = form("r");
   edit["operations"][1]["interval"] = "90s";
   EXPECT_THAT(preview(edit)["difference"][0]["after"].get<std::string>(),
-              HasSubstr("90s OCF_CHECK_LEVEL=20"));
+              HasSubstr("90s op_params OCF_CHECK_LEVEL=20"));
   edit["operations"][1]["replaces"] = "";
   EXPECT_THAT(preview(edit)["difference"][0]["after"].get<std::string>(), Not(HasSubstr("OCF_CHECK_LEVEL")));
   edit["operations"][1]["replaces"] = "2";

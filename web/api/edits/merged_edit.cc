@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "admin/edit/fit.h"
 #include "admin/edit/merge.h"
 #include "admin/edit/redactor.h"
 #include "admin/language/format.h"
@@ -117,6 +118,16 @@ Statements statements_by_key(crm::ReadObjects& read) {
   return statements;
 }
 
+// A conflict quotes what was typed.
+std::string without_passwords(std::string conflict, const std::vector<crm::Object*>& typed,
+                              const SecretNames& declared) {
+  for (const crm::Object* statement : typed)
+    for (const std::string& password :
+         crm::Redactor().declare(declared).redact_tree(ObjectSide(statement->node()).object()))
+      conflict = without_values(std::move(conflict), {password}, crm::kObscured);
+  return conflict;
+}
+
 struct MergedObject {
   std::optional<crm::Object> object;  // Nothing: it is deleted.
   crm::Words conflicts;
@@ -220,7 +231,8 @@ Result<void> merge_edit(const NamedValues& base, crm::ReadObjects& mine, crm::Re
     replacement = std::move(merged.object);
     if (!base.contains(key) && !merged.conflicts.empty() && !adds_up(*theirs))
       merged.conflicts = {"it exists already, and is not among the objects that you opened"};
-    for (const std::string& each : merged.conflicts) conflicts.push_back(fmt::format("{}: {}", key, each));
+    for (const std::string& each : merged.conflicts)
+      conflicts.push_back(fmt::format("{}: {}", key, without_passwords(each, my_statements[key], declared)));
     if (!merged.conflicts.empty())
       mine.warnings.push_back(
           fmt::format("Someone else has changed {} too. Where the changes conflict, {}", key,
