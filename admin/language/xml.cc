@@ -4,6 +4,7 @@
 #include <map>
 
 #include "admin/language/comments.h"
+#include "cib/tree/marks.h"
 
 namespace systole::crm {
 namespace {
@@ -23,6 +24,22 @@ std::string likeness(pugi::xml_node node) {
   return key;
 }
 
+// The language has no comments within a part, so a part that was written in it keeps those that it had.
+void keep_comments(pugi::xml_node fresh, pugi::xml_node old) {
+  if (!comments_of(fresh).empty()) return;
+  for (const pugi::xml_node comment : old.children()) {
+    if (comment.type() != pugi::node_comment || cib::tree::is_mark(comment.value())) continue;
+    pugi::xml_node subject = comment;
+    while (subject && subject.type() != pugi::node_element) subject = subject.next_sibling();
+    const auto next =
+        fresh.find_child([&](pugi::xml_node part) { return likeness(part) == likeness(subject); });
+    if (subject && next)
+      fresh.insert_copy_before(comment, next);
+    else
+      fresh.append_copy(comment);
+  }
+}
+
 void adopt_children(pugi::xml_node fresh, pugi::xml_node old, const std::set<std::string>& given,
                     std::set<std::string>& taken) {
   std::multimap<std::string, pugi::xml_node> candidates;
@@ -36,6 +53,7 @@ void adopt_children(pugi::xml_node fresh, pugi::xml_node old, const std::set<std
     if (!id.empty() && !own.empty() && !given.contains(own) && taken.insert(id).second)
       set_attr(part, "id", id);
     adopt_children(part, it->second, given, taken);
+    keep_comments(part, it->second);
     candidates.erase(it);
   }
 }
