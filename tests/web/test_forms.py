@@ -15,7 +15,7 @@ from lab.harness import expect, main
 from lab.web_console.browser import ENTER
 
 TEXTS = ["plain", "two words", " padded ", "a'b\"c", "x=1 y=2", "", "<b>&amp;", "\u201cquoted\u201d", "tab\there", "two\nlines",
-         "back\\slash", "# hash", "PORT=1 DB_PASSWORD=hunter11", "pg://u:hunter22@h/d", "op", "******"]
+         "back\\slash", "# hash", "PORT=1 DB_PASSWORD=hunter11", "pg://u:hunter22@h/d", "op"]
 
 
 def redfish(suite):
@@ -81,9 +81,9 @@ def protections(suite):
             warns("together demands the opposite")
 
 
-def attribute_set(element, name, values, rule=""):
+def attribute_set(element, name, values, first=""):
     pairs = "".join(f'<nvpair id="{name}-{key}" name="{key}" value={quoteattr(value)}/>' for key, value in values.items())
-    return f'<{element} id="{name}">{rule}{pairs}</{element}>'
+    return f'<{element} id="{name}">{first}{pairs}</{element}>'
 
 
 def random_resource(dice, name):
@@ -91,12 +91,13 @@ def random_resource(dice, name):
     def some(names):
         return {key: dice.choice(TEXTS) for key in names if dice.random() < 0.6}
 
-    parts = [attribute_set("instance_attributes", f"{name}-own", some(["fake", "passwd", "envfile"]) | {"op_sleep": "0"})]
+    parts = [attribute_set("instance_attributes", f"{name}-own", {"envfile": "******", "op_sleep": "0"} | some(["fake", "passwd", "envfile"]))]
     if dice.random() < 0.4:
         rule = f'<rule id="{name}-if" score="INFINITY"><expression id="{name}-on" attribute="#uname" operation="eq" value="n2"/></rule>'
         parts.insert(0, attribute_set("instance_attributes", f"{name}-ruled", some(["fake"]) | {"passwd": "hunter33"}, rule))
     if dice.random() < 0.7:
-        parts.append(attribute_set("meta_attributes", f"{name}-m", some(["owner"]) | {"is-managed": dice.choice(["yes", "1", "true"])}))
+        parts.append(attribute_set("meta_attributes", f"{name}-m", some(["owner"]) | {"is-managed": dice.choice(["yes", "1", "true"])},
+                                   dice.choice(["", "<!-- Within a set -->"])))
     if dice.random() < 0.3:
         parts.append(attribute_set("utilization", f"{name}-u", {"cpu": "1"}))
     operations = dice.sample([("monitor", "10"), ("monitor", "1min"), ("monitor", "PT5M"), ("start", "0"), ("stop", "0s")],
@@ -121,7 +122,7 @@ def facts(element, path=""):
             found[f"{path}@{key}"] = value
     for child in element:
         if child.tag is ET.Comment:
-            found[f"{path}#"] = child.text
+            found[f"{path}#"] = child.text.strip("# ")  # The shell stores a comment with its sign.
             continue
         counts[child.tag] = counts.get(child.tag, 0) + 1
         step = {"nvpair": child.get("name"), "primitive": child.get("id"), "group": child.get("id")}.get(child.tag)
@@ -165,6 +166,8 @@ def one_field(suite):
                 browser.run("document.querySelectorAll('details').forEach((each) => { each.open = true })")
                 browser.fill(field, typed)
                 browser.act("input[name=description]", "", "value", text=ENTER)
+                shown = browser.run("return arguments[0].innerText", browser.find(".command pre, dialog [role=alert]"))
+                expect("crm configure" in shown, f"typing {typed!r} into {field} of {resources.get(name)} gave: {shown}")
                 user.confirm("crm configure")
                 after = stored()
                 changed = {key: after.get(key, "") for key in before | after if before.get(key) != after.get(key)}

@@ -31,7 +31,16 @@ struct MaskSlot {
   std::string place() const {
     return fmt::format("{} {} {}", node.name(), crm::attr(node, "name"), attribute.name());
   }
-  pugi::xml_node rule() const { return node.parent().child("rule"); }
+  // Whatever their ids.
+  bool has_rule_of(const MaskSlot& other) const {
+    pugi::xml_document copies;
+    const auto rule = [&](pugi::xml_node pair) {
+      pugi::xml_node set = copies.append_child("set");
+      set.append_copy(pair.parent().child("rule"));
+      return set;
+    };
+    return crm::same_definition(rule(node), rule(other.node));
+  }
 };
 
 struct MaskedValue {
@@ -111,7 +120,7 @@ std::optional<std::string> real_value(const MaskSlot& slot, std::vector<MaskedVa
     if (std::ranges::any_of(candidates, fits)) std::erase_if(candidates, std::not_fn(fits));
   };
   narrow([&](const MaskedValue& each) { return each.shown.value() == slot.value(); });
-  narrow([&](const MaskedValue& each) { return crm::same_definition(each.shown.rule(), slot.rule()); });
+  narrow([&](const MaskedValue& each) { return each.shown.has_rule_of(slot); });
   const auto differs = [&](const MaskedValue& each) { return each.real != candidates[0].real; };
   if (candidates.empty() || std::ranges::any_of(candidates, differs)) return std::nullopt;
   return with_passwords(slot.value(), candidates[0]);

@@ -1,8 +1,7 @@
 #include "web/api/preview.h"
 
 #include <algorithm>
-#include <map>
-#include <ranges>
+#include <set>
 #include <sstream>
 #include "admin/changes/patch.h"
 #include "base/text.h"
@@ -20,7 +19,7 @@ struct PreviewToken {
   std::string circumstances;  // The configuration's version and the membership.
   std::string effect;         // The steps of the transition that it causes.
 
-  std::string shown;  // The digests of its disruptions(), between hyphens.
+  std::string shown;  // Its Effects, between hyphens.
 
   std::string text() const { return fmt::format("{}.{}.{}.-{}", subject, circumstances, effect, shown); }
 
@@ -48,35 +47,33 @@ std::string effect_of(const std::vector<crm::ForecastStep>& steps) {
   return salted_digest(fmt::format("{}", fmt::join(caused, "\n")));
 }
 
-struct Disruption {
-  std::string text;
-  bool is_harmless = false;  // It needs no preview, but covers a later disruption with the same digest.
-};
+// What an action would do to services and nodes, as short digests. A service that keeps crashing is started,
+// recovered or moved, depending on the moment, so those steps have the same digest.
+struct Effects {
+  std::set<std::string> all, disruptive;
 
-// What the action would do to services and nodes, by a short digest. A service that keeps crashing is
-// started, recovered or moved, depending on the moment, so those steps count as one.
-std::multimap<std::string, Disruption> disruptions(const Trial& trial,
-                                                   const std::vector<crm::ForecastStep>& steps,
-                                                   const Json& request) {
-  std::multimap<std::string, Disruption> found;
-  const auto note = [&](const std::string& what, Disruption disruption) {
-    constexpr std::size_t kDigits = 10;
-    found.emplace(salted_digest(what).substr(0, kDigits), std::move(disruption));
-  };
-  if (!trial.predictable()) note("unknown", {"what would happen is not known any more"});
-  for (const cli::Finding& harm : harms_of(trial.assessment()))
-    note(fmt::format("harm {} {}", harm.kind_name(), harm.object), {harm.text});
-  for (const auto& [step, caused, unfenceable] : steps) {
-    if (!caused) continue;
-    const bool runs_on = is_one_of(step.action, "Start Recover Restart Move Migrate");
-    const bool is_asked_for = request.value("action", "") == "stop" && step.reason == "target-role";
-    note(runs_on ? fmt::format("runs {} {}", step.resource, step.blocked)
-                 : fmt::format("{} {} {} {}", step.action, cib::without_instance(step.resource), step.from,
-                               step.to),
-         {single_spaced(step.text), is_asked_for || is_one_of(step.action, "Start Recover Reload")});
+  Effects(const Trial& trial, const std::vector<crm::ForecastStep>& steps, const Json& request) {
+    if (!trial.predictable()) add("unknown", true);
+    for (const cli::Finding& harm : harms_of(trial.assessment()))
+      add(fmt::format("harm {} {}", harm.kind_name(), harm.object), true);
+    for (const auto& [step, caused, unfenceable] : steps) {
+      if (!caused) continue;
+      const bool is_asked_for = request.value("action", "") == "stop" && step.reason == "target-role";
+      add(is_one_of(step.action, "Start Recover Restart Move Migrate")
+              ? fmt::format("runs {} {}", step.resource, step.blocked)
+              : fmt::format("{} {} {} {}", step.action, cib::without_instance(step.resource), step.from,
+                            step.to),
+          !is_asked_for && !is_one_of(step.action, "Start Recover Reload"));
+    }
   }
-  return found;
-}
+
+ private:
+  void add(const std::string& effect, bool disrupts) {
+    constexpr std::size_t kDigits = 10;
+    const std::string& digest = *all.insert(salted_digest(effect).substr(0, kDigits)).first;
+    if (disrupts) disruptive.insert(digest);
+  }
+};
 
 Json transition_json(const std::vector<crm::ForecastStep>& steps) {
   Json list = Json::array();
@@ -153,13 +150,9 @@ Result<void> still_as_previewed(const Trial& trial, const PreviewToken& token, c
         Errc::kConflict,
         "What this action applies to has changed since the preview. Nothing was done; preview it again");
   const auto steps = trial.steps();
-  for (const auto& [digest, disruption] : disruptions(trial, steps, request))
-    if (!disruption.is_harmless && !token.shown.contains(digest))
-      return fail(Errc::kConflict,
-                  "The cluster has changed since the preview, and this action would now cause a different "
-                  "transition ({}). Nothing was done; preview it again",
-                  disruption.text);
-  if (trial.circumstances() != token.circumstances && effect_of(steps) != token.effect)
+  const auto was_shown = [&](const std::string& digest) { return token.shown.contains(digest); };
+  if (!std::ranges::all_of(Effects(trial, steps, request).disruptive, was_shown) ||
+      (trial.circumstances() != token.circumstances && effect_of(steps) != token.effect))
     return fail(
         Errc::kConflict,
         "The cluster has changed since the preview, and this action would now cause a different transition. "
@@ -174,9 +167,8 @@ Result<Json> preview(const Actor& actor, const Json& request) {
   if (!trial) return fail(trial.error());
   if (const auto& harm = trial->assessment().refusal) return refusal_json(*trial, *harm);
   const auto steps = trial->steps();
-  const PreviewToken token{
-      trial->subject(), trial->circumstances(), effect_of(steps),
-      fmt::format("{}", fmt::join(std::views::keys(disruptions(*trial, steps, request)), "-"))};
+  const PreviewToken token{trial->subject(), trial->circumstances(), effect_of(steps),
+                           fmt::format("{}", fmt::join(Effects(*trial, steps, request).all, "-"))};
   // The note of a fencing is in the past tense.
   const bool fences = trial->change().order<crm::Fence>() != nullptr;
   Json answer{{"command", trial->command()},

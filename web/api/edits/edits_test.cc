@@ -168,7 +168,7 @@ TEST_F(EditsTest, AConfirmationDisruptsNothingThatItsPreviewDidNotShow) {
       .node()
       .append_buffer(kStandby.data(), kStandby.size());
   settle();
-  EXPECT_THAT(confirm(standby, harmless, 409).dump(), HasSubstr("Move web"));
+  EXPECT_THAT(confirm(standby, harmless, 409).dump(), HasSubstr("different transition"));
   act(standby);
 }
 

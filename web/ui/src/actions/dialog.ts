@@ -69,7 +69,9 @@ class ActionDialog {
 
   constructor(private readonly proposal: Proposal) {
     const { title, verb, danger, fields, pledge } = proposal;
-    this.confirmButton = button(verb, () => void this.confirm(), { name: "confirm" });
+    // The second click of a double click must not confirm the new preview that a refusal brings.
+    const click = ({ detail }: MouseEvent) => detail < 2 && void this.confirm();
+    this.confirmButton = h("button", { type: "button", name: "confirm", on: { click } }, verb);
     this.fields = h(
       "fieldset",
       { class: "fields" },
