@@ -10,7 +10,7 @@ from lab.web_console.console_lab import PATIENCE, console_lab
 
 HERE = pathlib.Path(__file__).resolve().parent
 RULES = HERE.parents[1] / "packaging/prometheus/systole.rules.yml"
-FINDINGS = HERE.parents[1] / "docs/guide/monitoring.md"
+FINDINGS = HERE.parents[1] / "docs/reference/findings.md"
 
 
 def promtool(suite):
