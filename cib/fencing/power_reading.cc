@@ -8,7 +8,7 @@
 namespace systole::cib::fencing {
 namespace {
 
-// docs/reference/early-power-query.md says what is known of each.
+// docs/reference/fencer.md, "Which devices are asked", says what is known of each.
 constexpr auto kTrueReaders = std::to_array<std::string_view>(
     {"ipmi", "pdu", "redfish", "fence_test", "fence_ipmilan", "fence_ipmilanplus", "fence_idrac",
      "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm", "fence_redfish", "fence_apc_snmp", "fence_aws",
