@@ -101,7 +101,8 @@ class GuidedCluster(Cluster):
 
 def move(suite, site):
     with suite.step("a move lasts until it is cleared, and stickiness keeps the resource there afterwards"):
-        there, clear, stickiness = blocks_under("Moving a resource")
+        there, clear = blocks_under("Moving a resource")
+        [stickiness] = blocks_under("Stickiness")
         site.follow(there)
         site.expect_web("n2")
         expect("cli-prefer-web" in site.health(), "the health check does not name the constraint")
