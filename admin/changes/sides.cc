@@ -4,9 +4,10 @@
 
 namespace systole::crm {
 
-Result<Sides> sides_of(cli::Session& session, std::int64_t entry) {
+Result<Sides> sides_of(cli::Session& session, std::int64_t entry, const std::string& node) {
   ipc::Request request;
   request.mutable_history()->set_entry(entry);
+  request.mutable_history()->set_node(node);
   request.mutable_history()->set_sides(true);
   const auto response = session.ask_daemon(request, Seconds(30));
   if (!response) return fail(response.error());
@@ -18,9 +19,10 @@ Result<Sides> sides_of(cli::Session& session, std::int64_t entry) {
   return Sides{std::move(*before), std::move(*after)};
 }
 
-Result<std::string> difference_of(cli::Session& session, std::int64_t entry) {
+Result<std::string> difference_of(cli::Session& session, std::int64_t entry, const std::string& node) {
   ipc::Request request;
   request.mutable_history()->set_entry(entry);
+  request.mutable_history()->set_node(node);
   const auto response = session.ask_daemon(request, Seconds(30));
   if (!response) return fail(response.error());
   return response->text();

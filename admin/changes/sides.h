@@ -1,4 +1,4 @@
-// The configuration before and after one entry of the journal.
+// The configuration before and after one entry of a journal.
 #pragma once
 
 #include "admin/session/session.h"
@@ -9,9 +9,9 @@ struct Sides {
   cib::Document before, after;  // Without status.
 };
 
-// `entry` is JournalVersion::entry. Errors: kNotFound, kDenied.
-Result<Sides> sides_of(cli::Session& session, std::int64_t entry);
+// `entry` and `node` are those of a JournalVersion. Errors: kNotFound, kDenied, kUnavailable.
+Result<Sides> sides_of(cli::Session& session, std::int64_t entry, const std::string& node);
 // A patch for an entry that holds a whole CIB; empty if the configuration did not change.
-Result<std::string> difference_of(cli::Session& session, std::int64_t entry);
+Result<std::string> difference_of(cli::Session& session, std::int64_t entry, const std::string& node);
 
 }  // namespace systole::crm

@@ -1,5 +1,6 @@
 // Takes a committed change back by a new one.
 #include "admin/changes/forecast.h"
+#include "admin/changes/history.h"
 #include "admin/changes/sides.h"
 #include "admin/edit/merge.h"
 #include "admin/language/xml.h"
@@ -28,11 +29,11 @@ bool alters_configuration(const Sides& sides) {
 
 // An entry without a patch is a whole CIB, which may stand for any number of changes by anybody.
 std::unexpected<Error> not_one_change(const cli::JournalVersion& entry) {
-  const auto gap = cib::gap_in_note(entry.note);
-  return fail(Errc::kInvalidConfig,
-              "Cannot undo {}: this node has it only as a whole CIB ({}), not as one change. {}",
-              entry.version, cib::note_for_display(entry.note),
-              gap ? "Run undo on " + gap->holders : "`crm history log` lists other versions to name");
+  return fail(
+      Errc::kInvalidConfig,
+      "Cannot undo {}: this node has it only as a whole CIB ({}), not as one change. `crm history log` "
+      "lists other versions to name",
+      entry.version, entry_note(entry));
 }
 
 // Gives both sides the agents' present state, which is then no part of the change. Returns what that took
@@ -63,11 +64,12 @@ Result<void> add_losses(const cib::Document& live, const cib::Document& result, 
 }
 
 // The newest change that is neither the cluster's own, nor an agent's, nor a roll's, nor an undo, nor undone,
-// nor `skipped`.
+// nor lost at a merge, nor `skipped`.
 Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::JournalVersion>& entries,
                                  const std::function<bool(Sides&)>& skipped = {}) {
   std::set<std::string> undone;
   for (const cli::JournalVersion& entry : entries) {
+    if (entry.lost) continue;
     if (!entry.patch.empty()) {
       cib::Author author = cib::Author::parse(entry.author);
       if (author.is_cluster() || !author.agent.empty() || roll::is_author(author) ||
@@ -80,7 +82,7 @@ Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::J
     } else if (&entry == &entries.back()) {
       break;  // The journal begins with a whole CIB.
     }
-    auto sides = sides_of(session, entry.entry);
+    auto sides = sides_of(session, entry.entry, entry.node);
     if (!sides) return fail(sides.error());
     if (!alters_configuration(*sides) || (skipped && skipped(*sides))) continue;
     if (entry.patch.empty()) return not_one_change(entry);
@@ -111,18 +113,18 @@ std::unexpected<Error> only_agent_state(cli::Session& session,
 }
 
 // After a merge several entries may have one version: the newest with a patch is the one in effect.
-Result<PastChange> named_change(cli::Session& session, const std::vector<cli::JournalVersion>& entries,
-                                const std::string& version) {
+Result<PastChange> named_change(cli::Session& session, const History& history, const std::string& version) {
+  if (const auto missing = history.absence_of(version))
+    return fail(Errc::kNotFound, "Cannot undo {}. {}", version, *missing);
   const cli::JournalVersion* found = nullptr;
-  for (const cli::JournalVersion& entry : entries)
+  for (const cli::JournalVersion& entry : history.entries)
     if (entry.version == version && (found == nullptr || (found->patch.empty() && !entry.patch.empty())))
       found = &entry;
   if (found == nullptr)
-    return fail(
-        Errc::kNotFound,
-        "Version {} is not among the newest {} entries of this node's journal; `crm history log` lists them",
-        version, kUndoDepth);
-  auto sides = sides_of(session, found->entry);
+    return fail(Errc::kNotFound,
+                "Version {} is not among the newest {} entries of the history; `crm history log` lists them",
+                version, kUndoDepth);
+  auto sides = sides_of(session, found->entry, found->node);
   if (!sides) return fail(sides.error());
   if (found->patch.empty()) return not_one_change(*found);
   if (roll::is_author(cib::Author::parse(found->author)))
@@ -168,17 +170,17 @@ Result<cib::Document> reverted(const PastChange& change, const cib::Document& li
 Result<void> add(Workspace& workspace, const Undo& request, Change& change) {
   const auto session = workspace.session();
   if (!session) return fail(session.error());
-  const auto entries = (*session)->history(kUndoDepth);
-  if (!entries) return fail(entries.error());
-  auto past = request.version.empty() ? newest_change(**session, *entries)
-                                      : named_change(**session, *entries, request.version);
+  const auto history = read_history(**session, kUndoDepth);
+  if (!history) return fail(history.error());
+  auto past = request.version.empty() ? newest_change(**session, history->entries)
+                                      : named_change(**session, *history, request.version);
   if (!past) return fail(past.error());
   const cli::JournalVersion& entry = past->entry;
   const bool altered = alters_configuration(past->sides);
   auto agent_state = leave_out_agent_state(past->sides, change.copy.mine);
   if (!agent_state) return fail(agent_state.error());
   if (altered && !alters_configuration(past->sides))
-    return only_agent_state(**session, *entries, entry, *agent_state, change.copy.mine);
+    return only_agent_state(**session, history->entries, entry, *agent_state, change.copy.mine);
   auto result = reverted(*past, change.copy.mine);
   if (!result) return fail(result.error());
   if (auto added = add_losses(change.copy.mine, *result, *agent_state); !added) return added;

@@ -71,6 +71,12 @@ RecordJson resource_json(const ipc::Availability::Resource& resource) {
   const Figures figures = figures_of(resource);
   RecordJson outages = RecordJson::array();
   for (const auto& outage : resource.outages()) outages.push_back(outage_json(outage));
+  RecordJson unknown = RecordJson::array();
+  for (const auto& time : resource.unknown())
+    unknown.push_back({{"begin", in_seconds(time.begin_ms())},
+                       {"end", in_seconds(time.end_ms())},
+                       {"cause", time.cause()},
+                       {"node", time.node()}});
   return {{"id", resource.id()},
           {"kind", resource.kind()},
           {"parent", resource.parent()},
@@ -87,7 +93,8 @@ RecordJson resource_json(const ipc::Availability::Resource& resource) {
           {"unknown_seconds", in_seconds(resource.unknown_ms())},
           {"unplanned_outages", resource.unplanned_outages()},
           {"planned_outages", resource.planned_outages()},
-          {"outages", std::move(outages)}};
+          {"outages", std::move(outages)},
+          {"unknown", std::move(unknown)}};
 }
 
 }  // namespace

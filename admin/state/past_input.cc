@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "admin/state/earlier_inputs.h"
+#include "admin/state/figures.h"
+#include "base/text.h"
 #include "cib/document/saved.h"
 #include "ipc/systole.pb.h"
 #include "report/format/output.h"
@@ -102,12 +104,85 @@ std::optional<ipc::SavedInput> last_input(cli::Session& session, ipc::InputReque
   return latest == nullptr ? std::nullopt : std::optional(*latest);
 }
 
+// By the lines of its transition's summary, such as "Move web ( n1 -> n2 )".
+bool plans_arrival(const ipc::SavedInput& input, const std::string& node, bool promoted) {
+  return std::ranges::any_of(input.decisions(), [&](const std::string& decision) {
+    const std::string line = join(split(decision), " ");
+    const auto has_step = [&](std::string_view role) {
+      return line.contains(fmt::format("{} {} )", role, node));
+    };
+    if (line.starts_with("Stop") || line.ends_with(" blocked") || line.ends_with("(blocked)")) return false;
+    return has_step("") && (!promoted || (line.contains(" Promoted ") && !has_step("Unpromoted")));
+  });
+}
+
+// Looks no further back than the move before, so that an earlier move to the same node is not taken for it.
+Result<ipc::SavedInput> input_of_move(cli::Session& session, ipc::InputRequest body, const std::string& node,
+                                      ipc::Response found) {
+  constexpr std::int64_t kClockToleranceMs = 1000;
+  constexpr int kMostSteps = 10;
+  ipc::AvailabilityRequest request;
+  request.add_resources(body.resource());
+  request.set_until_ms(body.at_ms() - 1);
+  request.set_most_events(UINT32_MAX);
+  const auto record = read_availability(session, request);
+  if (!record) return fail(record.error());
+  const auto before = std::ranges::find_if(record->events(), [&](const ipc::Availability::Event& event) {
+    return event.kind() == ipc::Availability::Event::MOVE && event.node() != node;
+  });
+  const std::int64_t since = before == record->events().end() ? 0 : before->at_ms() - kClockToleranceMs;
+  const bool promoted = !record->resources().empty() && record->resources(0).kind() == "promotable";
+  for (int step = 0; step < kMostSteps; ++step) {
+    const ipc::SavedInput* newest = choose_input(found, body.at_ms()).acting;
+    if (newest == nullptr || newest->at_ms() < since) break;
+    for (const ipc::SavedInput& input : found.inputs())
+      if (input.at_ms() == newest->at_ms() && input.acts_on_resource() &&
+          plans_arrival(input, node, promoted))
+        return input;
+    body.set_at_ms(newest->at_ms() - 1);
+    found = ask_for_inputs(session, body).value_or(ipc::Response());
+  }
+  return fail(Errc::kNotFound,
+              "None of the saved inputs that were searched has the decision that moved {} to {}",
+              body.resource(), node);
+}
+
+bool has_quorum(const cib::Document& input) { return input.root().attribute("have-quorum").as_bool(true); }
+
+// `minority` was saved without quorum. Returns what the side with quorum planned at about the same time.
+std::optional<std::pair<const ipc::SavedInput*, cib::Document>> input_of_majority(
+    cli::Session& session, const ipc::Response& found, const ipc::SavedInput& minority) {
+  constexpr std::int64_t kSameSplitMs = 60'000;
+  for (const ipc::SavedInput& input : found.inputs()) {
+    if (!input.acts_on_resource() || input.node() == minority.node() || input.at_ms() > minority.at_ms() ||
+        input.at_ms() < minority.at_ms() - kSameSplitMs)
+      continue;
+    auto document = fetch_input(session, input);
+    if (!document || !has_quorum(*document)) continue;
+    const pugi::xml_node other =
+        document->section("status").find_child_by_attribute("node_state", "uname", minority.node().c_str());
+    if (std::string_view(other.attribute("crmd").value()) != "online")
+      return std::pair(&input, std::move(*document));
+  }
+  return std::nullopt;
+}
+
+Error nothing_saved(const InputQuestion& question, const InputChoice& choice, const std::string& subject) {
+  std::string advice = "See the property pe-input-series-max";
+  if (choice.next != nullptr)
+    advice = question.in_shell ? next_action_line(choice, subject)
+                               : fmt::format("The next action on {} was planned later", subject);
+  return {Errc::kNotFound,
+          fmt::format("No scheduler input from {} or earlier is saved. {}",
+                      question.in_shell ? cli::ctime_text(epoch_seconds(question.at)) : "that time", advice)};
+}
+
 }  // namespace
 
-Result<PastInput> past_input(cli::Session& session, const std::string& resource, WallTime at,
-                             Words& warnings) {
+Result<PastInput> past_input(cli::Session& session, const InputQuestion& question, Words& warnings) {
+  const std::string& resource = question.resource;
   ipc::InputRequest body;
-  body.set_at_ms(to_ms(at.time_since_epoch()));
+  body.set_at_ms(to_ms(question.at.time_since_epoch()));
   body.set_resource(resource);
   const auto found = ask_for_inputs(session, body);
   if (!found) return fail(found.error());
@@ -116,17 +191,30 @@ Result<PastInput> past_input(cli::Session& session, const std::string& resource,
       warnings.push_back(fmt::format(
           "The inputs that {0} saved as DC were not searched: {1}. If {0} was DC then, the answer is there",
           answer.node(), answer.message()));
-  const InputChoice choice = choose_input(*found, body.at_ms());
+  InputChoice choice = choose_input(*found, body.at_ms());
   const std::string subject = resource.empty() ? "any resource" : resource;
-  const ipc::SavedInput* input = choice.acting != nullptr ? choice.acting : choice.latest;
-  if (input == nullptr) {
-    return fail(
-        Errc::kNotFound, "No scheduler input from {} or earlier is saved. {}",
-        cli::ctime_text(epoch_seconds(at)),
-        choice.next != nullptr ? next_action_line(choice, subject) : "See the property pe-input-series-max");
+  Result<ipc::SavedInput> of_move;
+  if (!question.moved_to.empty()) {
+    of_move = input_of_move(session, body, question.moved_to, *found);
+    if (!of_move) return fail(std::move(of_move.error()));
+    choice.acting = &*of_move;
   }
+  const ipc::SavedInput* input = choice.acting != nullptr ? choice.acting : choice.latest;
+  if (input == nullptr) return fail(nothing_saved(question, choice, subject));
   auto document = fetch_input(session, *input);
   if (!document) return fail(std::move(document.error()));
+  if (!has_quorum(*document) && question.moved_to.empty()) {
+    if (auto majority = input_of_majority(session, *found, *input)) {
+      warnings.push_back(
+          fmt::format("The cluster was split. This is the plan of the side with quorum; {} "
+                      "made its own, in {}",
+                      input->node(), input->path()));
+      input = choice.acting = majority->first;
+      document = std::move(majority->second);
+    } else if (choice.acting != nullptr) {
+      warnings.push_back(fmt::format("{} had no quorum when it made this plan", input->node()));
+    }
+  }
   const LocalTime planned(WallTime(Milliseconds(input->at_ms())), Seconds(input->utc_offset()));
   const auto earlier =
       earlier_inputs(*input, [&](std::int64_t at_ms) { return last_input(session, body, at_ms); });

@@ -17,9 +17,15 @@ struct PastInput {
   pugi::xml_document tree;  // The same as <saved-input>.
 };
 
-// The last input up to `at` that led to an action on `resource` (empty: on any), or else the last one.
-// Warns of nodes that could not be asked. Errors: kNotFound, kUnavailable, kDenied.
-Result<PastInput> past_input(cli::Session& session, const std::string& resource, WallTime at,
-                             Words& warnings);
+struct InputQuestion {
+  std::string resource;  // Empty: any.
+  WallTime at;
+  std::string moved_to = {};  // Only the decision that has moved the resource to this node will do.
+  bool in_shell = true;       // Otherwise the reader may be in another time zone, and has no options to give.
+};
+
+// The last input up to that time that led to an action on the resource, or else the last one. In a split, the
+// side with quorum counts. Warns of nodes that could not be asked. Errors: kNotFound, kUnavailable, kDenied.
+Result<PastInput> past_input(cli::Session& session, const InputQuestion& question, Words& warnings);
 
 }  // namespace systole::crm

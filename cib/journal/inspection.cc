@@ -123,6 +123,19 @@ bool was_superseded(const std::vector<JournalEntry>& history, std::size_t index)
          history[index - 1].digest != history[index].digest;
 }
 
+std::vector<bool> lost_entries(const std::vector<JournalEntry>& history) {
+  constexpr Version kNoFork{UINT64_MAX, UINT64_MAX, 0};
+  std::vector<bool> lost;
+  Version fork = kNoFork;
+  for (const JournalEntry& entry : history) {
+    if (was_superseded(history, lost.size()) || (!lost.empty() && is_set_aside_note(entry.note)))
+      fork = std::min(fork, fork_in_note(entry.note).value_or(Version{}));
+    lost.push_back(Version{entry.version.admin_epoch, entry.version.epoch, 0} > fork);
+    if (!lost.back()) fork = kNoFork;
+  }
+  return lost;
+}
+
 Result<std::string> entry_difference(JournalReader& journal, std::int64_t sequence) {
   std::optional<std::string> patch;
   bool superseded = false;

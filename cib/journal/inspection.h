@@ -22,6 +22,9 @@ Result<std::pair<std::string, std::string>> entry_sides(JournalReader& journal, 
 // A node that crashes between the two entries keeps its CIB.
 bool was_superseded(const std::vector<JournalEntry>& history, std::size_t index);
 
+// For each entry of `history`, whether it is of the side that lost a merge, or of another cluster.
+std::vector<bool> lost_entries(const std::vector<JournalEntry>& history);
+
 // The changes that were lost with the superseded CIB `history[loser]`, oldest first. Left out are the
 // cluster's own changes, which it repeats by itself, those whose result the winner has anyway, and the ids in
 // `ignored`.

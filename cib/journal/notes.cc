@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::string_view kSupersededLead = "gave way to ";
 constexpr std::string_view kForkLead = "; diverged after ";
+constexpr std::string_view kSetAsideEnd = "; it belongs to another cluster";
 constexpr std::string_view kGapLead = "; for ";
 constexpr std::string_view kGapEndLead = " to ";
 constexpr std::string_view kHoldersLead = " see the history on ";
@@ -36,10 +37,12 @@ std::string superseded_note(const Version& winner, std::string_view source, cons
 }
 
 std::string set_aside_note(const Version& winner, std::string_view source) {
-  return fmt::format("{}{} of {}; it belongs to another cluster", kSupersededLead, to_string(winner), source);
+  return fmt::format("{}{} of {}{}", kSupersededLead, to_string(winner), source, kSetAsideEnd);
 }
 
 bool is_superseded_note(std::string_view note) { return note.starts_with(kSupersededLead); }
+
+bool is_set_aside_note(std::string_view note) { return note.ends_with(kSetAsideEnd); }
 
 std::optional<Version> fork_in_note(std::string_view note) {
   return is_superseded_note(note) ? parse_version(text_after(kForkLead, note)) : std::nullopt;
@@ -65,5 +68,7 @@ std::optional<HistoryGap> gap_in_note(std::string_view note) {
   return HistoryGap{*first, parse_version(text_after(kGapEndLead, range)).value_or(*first),
                     std::string(text_after(kHoldersLead, range))};
 }
+
+std::string_view note_without_gap(std::string_view note) { return note.substr(0, note.find(kGapLead)); }
 
 }  // namespace systole::cib

@@ -16,7 +16,8 @@ std::optional<Version> parse_version(std::string_view text);  // "0.12.3"; what 
 std::string superseded_note(const Version& winner, std::string_view source, const Version& fork);
 // For the CIB of another cluster. It has no fork, so none of its changes is listed as dropped.
 std::string set_aside_note(const Version& winner, std::string_view source);
-bool is_superseded_note(std::string_view note);
+bool is_superseded_note(std::string_view note);  // Of either kind.
+bool is_set_aside_note(std::string_view note);
 // None for other notes, and for those of releases that did not record the fork.
 std::optional<Version> fork_in_note(std::string_view note);
 // The note as people are shown it. Parse only the stored one.
@@ -30,5 +31,6 @@ struct HistoryGap {
 // For a CIB that was adopted from `source`.
 std::string adopted_note(std::string_view source, const std::optional<HistoryGap>& gap);
 std::optional<HistoryGap> gap_in_note(std::string_view note);
+std::string_view note_without_gap(std::string_view note);
 
 }  // namespace systole::cib

@@ -363,7 +363,9 @@ void hide_availability(const AccessContext& context, ipc::Availability& answer) 
   for (ipc::Availability::ClusterEvent& event : std::exchange(*answer.mutable_cluster_events(), {})) {
     hide_cause(event);
     event.clear_detail();
-    if (event.kind() == ipc::Availability::ClusterEvent::CLEANUP && !reads_authors) event.clear_by();
+    const bool has_author = event.kind() == ipc::Availability::ClusterEvent::CLEANUP ||
+                            event.kind() == ipc::Availability::ClusterEvent::RESTART_ASKED;
+    if (has_author && !reads_authors) event.clear_by();
     if (reads_status && (event.resource().empty() || readable.contains(event.resource())))
       *answer.add_cluster_events() = std::move(event);
   }

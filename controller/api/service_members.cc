@@ -76,6 +76,7 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
                               });
   if (request.has_input() && host.inputs && ipc::InputRequest::Kind_IsValid(request.input().kind()))
     return share_inputs(request.input(), respond);
+  if (request.has_history()) return share_history(request.history(), respond);
   if (request.has_director() && host.directors)
     return request.director().except_node() == node.name() ? respond({})
                                                            : host.directors(request.director(), respond);

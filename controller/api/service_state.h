@@ -167,6 +167,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void cleanup(const ipc::CleanupRequest& body, const std::string& user, const Reply& reply);
   void history(const ipc::HistoryRequest& body, const Reply& reply);
   void history_entry(const ipc::HistoryRequest& body, const Reply& reply);
+  void members_history(const ipc::HistoryRequest& body, const Reply& reply);
+  void share_history(const ipc::HistoryRequest& body, const MemberPoll::Respond& respond);
   void dropped(const ipc::DroppedRequest& body, const Reply& reply);
   void inputs(const ipc::InputRequest& body, const Reply& reply);
   void share_inputs(const ipc::InputRequest& body, const MemberPoll::Respond& respond);

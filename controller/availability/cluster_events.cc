@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include "base/text.h"
 
 namespace systole::controller::availability {
@@ -56,6 +57,41 @@ Entry drill_entry(const cib::drill::Report& report) {
   return entry;
 }
 
+// The entry names a node only if all of the resource's requests are for that one.
+std::vector<Entry> restart_entries(const std::vector<cib::restarts::Request>& requests,
+                                   const std::string& author) {
+  std::map<std::string, std::string> nodes;  // By resource.
+  for (const cib::restarts::Request& request : requests)
+    if (std::string& node = nodes.emplace(request.subject, request.node).first->second; node != request.node)
+      node.clear();
+  std::vector<Entry> entries;
+  entries.reserve(nodes.size());
+  for (const auto& [resource, node] : nodes)
+    entries.push_back(cluster_entry(kRestartSeries, ClusterEvent::RESTART_ASKED, node, author, resource));
+  return entries;
+}
+
+std::vector<Entry> rollout_entries(const cib::restarts::Notes& before, const cib::restarts::Notes& after) {
+  using cib::restarts::Rollout;
+  constexpr std::array kOfState{ClusterEvent::ROLLOUT_RESUMED, ClusterEvent::ROLLOUT_PAUSED,
+                                ClusterEvent::ROLLOUT_HALTED};
+  std::vector<Entry> entries;
+  const auto note = [&entries](ClusterEvent::Kind kind, const Rollout& rollout, const std::string& reason) {
+    entries.push_back(cluster_entry(kRestartSeries, kind, "", reason, rollout.clone));
+  };
+  for (const Rollout& rollout : before.rollouts)
+    if (after.rollout_of(rollout.clone) == nullptr) note(ClusterEvent::ROLLOUT_ENDED, rollout, "");
+  for (const Rollout& rollout : after.rollouts) {
+    const Rollout* last = before.rollout_of(rollout.clone);
+    const bool is_new = last == nullptr || last->version != rollout.version || last->asked != rollout.asked;
+    if (is_new) note(ClusterEvent::ROLLOUT_BEGAN, rollout, "");
+    if (rollout.state != (is_new ? Rollout::State::kGoesOn : last->state))
+      note(kOfState.at(static_cast<std::size_t>(rollout.state)), rollout,
+           rollout.state == Rollout::State::kGoesOn ? "" : rollout.reason);
+  }
+  return entries;
+}
+
 std::optional<ClusterEvent> cluster_event_of(const Entry& entry) {
   if (!entry.resource.starts_with('#')) return std::nullopt;
   const auto* cause = std::ranges::find(kClusterCauses, entry.cause);
@@ -63,7 +99,8 @@ std::optional<ClusterEvent> cluster_event_of(const Entry& entry) {
   ClusterEvent event;
   event.set_kind(static_cast<ClusterEvent::Kind>(cause - kClusterCauses.begin()));
   event.set_node(entry.node);
-  if (entry.resource == kRollSeries || entry.resource == kDrillSeries)
+  if (entry.resource == kRollSeries || entry.resource == kDrillSeries ||
+      event.kind() >= ClusterEvent::ROLLOUT_BEGAN)
     event.set_detail(entry.detail);
   else
     event.set_by(entry.detail);
@@ -71,7 +108,8 @@ std::optional<ClusterEvent> cluster_event_of(const Entry& entry) {
     event.set_drill(name_of(report->failure));
     event.set_resource(report->resource);
   }
-  if (event.kind() == ClusterEvent::CLEANUP) event.set_resource(entry.exit_reason);
+  if (event.kind() == ClusterEvent::CLEANUP || entry.resource == kRestartSeries)
+    event.set_resource(entry.exit_reason);
   if (auto fencing = fencing_of(entry)) *event.mutable_fencing() = std::move(*fencing);
   return event;
 }

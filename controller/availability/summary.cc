@@ -132,7 +132,10 @@ class ResourceSum {
     if (entry.state == State::kPlanned) result_.set_planned_ms(result_.planned_ms() + known);
     if (entry.state == State::kUnplanned) result_.set_unplanned_ms(result_.unplanned_ms() + known);
     result_.set_unknown_ms(result_.unknown_ms() + to - from - known);
-    if (entry.state == State::kUnknown) unseen_ += to - from;
+    if (entry.state == State::kUnknown) {
+      unseen_ += to - from;
+      unknown_.push_back({&entry, from, to});
+    }
     if (entry.state == State::kUp) {
       const std::int64_t seen_until = std::max(from, period_.coverage.gap_before(to));
       unseen_ = to - seen_until - period_.coverage.known(seen_until, to);
@@ -148,6 +151,8 @@ class ResourceSum {
       result_.set_state(Answer::UNKNOWN);
     for (std::size_t i = 0; i < std::min(most_outages, outages_.size()); ++i)
       list(outages_[outages_.size() - 1 - i]);
+    for (std::size_t i = 0; i < std::min(most_outages, unknown_.size()); ++i)
+      list(unknown_[unknown_.size() - 1 - i]);
   }
 
  private:
@@ -155,6 +160,19 @@ class ResourceSum {
     const Entry *first = nullptr, *following = nullptr;
     std::int64_t down = 0, unknown = 0;
   };
+
+  struct UnknownTime {
+    const Entry* entry;
+    std::int64_t from, to;
+  };
+
+  void list(const UnknownTime& time) {
+    Answer::Gap& listed = *result_.add_unknown();
+    listed.set_begin_ms(period_.coverage.to_unix(time.from));
+    listed.set_end_ms(period_.coverage.to_unix(time.to));
+    listed.set_cause(time.entry->cause);
+    listed.set_node(time.entry->node);
+  }
 
   void close(const Entry* following) {
     Outage outage = std::exchange(open_, {});
@@ -187,6 +205,7 @@ class ResourceSum {
   Outage open_;
   std::int64_t unseen_ = 0;  // The unknown time since the resource was last seen up.
   std::vector<Outage> outages_;
+  std::vector<UnknownTime> unknown_;
 };
 
 void sum_up(const Record& record, const Period& period, std::size_t most_outages, Answer::Resource& result) {

@@ -89,6 +89,7 @@ Tracker::Tracker(Inputs inputs, const membership::View& view, std::int64_t now)
   report_all(now);
   on_roll(now);
   on_drill(now);
+  restarts_ = cib::restarts::read(inputs_.document());
   doubled_.clear();  // The histories of a live migration can look like that.
   inputs_.observed = std::move(observed);
   std::ranges::for_each(present(), inputs_.observed);
@@ -100,6 +101,7 @@ void Tracker::on_change(const cib::Change& change, std::int64_t now) {
   if (change.configuration) return on_configuration(change, now);
   const std::string& client = change.op->client;
   if (client == clients::kCleanup) return episode_.note(now, Trigger::kAdministrator, causes::kCleanup, "");
+  if (client == clients::kRestart || client == clients::kNotes) on_restart_notes(*change.op, now);
   if (client == clients::kRestart)
     return episode_.note(now, Trigger::kAdministrator, causes::kRestart, change.op->user);
   if (!is_reserved_client(client)) {
@@ -161,6 +163,20 @@ void Tracker::on_drill(std::int64_t now) {
   Entry entry = drill_entry(*hold->report);
   entry.at = now;
   inputs_.observed(entry);
+}
+
+void Tracker::on_restart_notes(const cib::Op& op, std::int64_t now) {
+  const cib::restarts::Notes before = std::exchange(restarts_, cib::restarts::read(inputs_.document()));
+  std::vector<cib::restarts::Request> asked;
+  for (const cib::restarts::Request& request : restarts_.requests)
+    if (op.client == clients::kRestart && !std::ranges::contains(before.requests, request))
+      asked.push_back(request);
+  std::vector<Entry> entries = restart_entries(asked, op.user);
+  entries.append_range(rollout_entries(before, restarts_));
+  for (Entry& entry : entries) {
+    entry.at = now;
+    inputs_.observed(entry);
+  }
 }
 
 void Tracker::on_attributes(pugi::xml_node change, std::int64_t now) {

@@ -70,6 +70,7 @@ class Tracker {
   void check_settings(std::int64_t now);
   void on_roll(std::int64_t now);
   void on_drill(std::int64_t now);
+  void on_restart_notes(const cib::Op& op, std::int64_t now);
   void on_operations(pugi::xml_node node_state, std::int64_t now);
   void on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::int64_t now);
   void on_attributes(pugi::xml_node change, std::int64_t now);
@@ -109,6 +110,7 @@ class Tracker {
   std::optional<cib::roll::Record> roll_;
   Entry roll_reported_;
   std::optional<cib::drill::Report> drill_;
+  cib::restarts::Notes restarts_;
 };
 
 }  // namespace systole::controller::availability

@@ -447,6 +447,28 @@ TEST_F(AvailabilityTracker, ARollIsTheCauseOfItsMovesAndItsTurnsAreOnRecordOnce)
   EXPECT_EQ(told, "roll-turn ,roll-halted why,roll-ended ,");
 }
 
+TEST(AvailabilityRollouts, OnlyAChangeOfStateOrVersionIsAnEvent) {
+  using cib::restarts::Rollout;
+  cib::restarts::Notes last;
+  const auto step = [&last](std::vector<Rollout> rollouts) {
+    const cib::restarts::Notes before = std::exchange(last, {{}, std::move(rollouts)});
+    std::string told;
+    for (const Entry& entry : rollout_entries(before, last)) {
+      const ClusterEvent event = cluster_event_of(entry).value();
+      told += fmt::format("{} {} {},", entry.cause, event.resource(), event.detail());
+    }
+    return told;
+  };
+  EXPECT_EQ(step({{.clone = "c", .version = "1", .reason = "waits"}}), "rollout-began c ,");
+  EXPECT_EQ(step({{.clone = "c", .version = "1", .turn = "n2"}}), "");
+  EXPECT_EQ(step({{.clone = "c", .version = "1", .state = Rollout::State::kPaused, .reason = "why"}}),
+            "rollout-paused c why,");
+  EXPECT_EQ(step({{.clone = "c", .version = "1"}}), "rollout-resumed c ,");
+  EXPECT_EQ(step({{.clone = "c", .version = "2", .state = Rollout::State::kHalted, .reason = "why"}}),
+            "rollout-began c ,rollout-halted c why,");
+  EXPECT_EQ(step({}), "rollout-ended c ,");
+}
+
 TEST_F(AvailabilityTracker, ADrillIsTheCauseOfItsOwnFailureAndOfNoOther) {
   begin(tracked_primitive("a") + tracked_primitive("b") + tracked_primitive("c"));
   run(1, "a", "start");

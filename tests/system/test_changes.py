@@ -43,7 +43,7 @@ def dropped_changes(suite):
 
 
 def harmless_rejoin(suite, lab, cluster):
-    with suite.step("a node that was away reports no loss, and its history names the node that has the gap"):
+    with suite.step("a node that was away reports no loss, and its history has what it missed"):
         lab.stop("n3")
         expect(WARNING not in change(lab, "n2", "crm_attribute", "-n", "away", "-v", "1"), "a warning with quorum")
         missed = cluster.crm("n2", "history", "log", "1").stdout.split()[0]
@@ -51,8 +51,8 @@ def harmless_rejoin(suite, lab, cluster):
         lab.start("n3")
         cluster.wait_online(*lab.names, seconds=90)
         expect("dropped" not in lab.log("n3") and not findings(lab, "n3"), lab.log("n3"))
-        gap = cluster.crm("n3", "history", "diff", missed, check=False)
-        expect(gap.returncode != 0 and " on n2" in gap.stderr, gap.stdout + gap.stderr)
+        shown = cluster.crm("n3", "history", "diff", missed).stdout
+        expect("away=1" in shown, shown)
 
 
 def lose_changes(suite, lab, cluster):

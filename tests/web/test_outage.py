@@ -205,9 +205,8 @@ def power_cut(suite):
             user.visit("availability?resource=app")
             browser.find(".figures dd", "≥")
             titles = browser.run("return arguments[0].textContent", browser.find(".padded > .strip"))
-            expect("unknown, as in a maintenance" in titles, titles)
+            expect("unknown, because of a maintenance" in titles, titles)
             cluster.crm("n1", "resource", "maintenance", "app", "off")
-            browser.find(".padded > .strip:has(.uncertain):not(:has(.up))")
             browser.click("nav a", "Overview")
         with suite.step("a confirmation that a proxy gave up on is not called a failure"):
             user.pick("app", "Stop")

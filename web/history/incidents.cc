@@ -1,6 +1,8 @@
 #include "web/history/incidents.h"
 
+#include <fmt/ranges.h>
 #include <ranges>
+#include <span>
 #include <variant>
 #include "admin/state/figures.h"
 #include "base/text.h"
@@ -23,7 +25,8 @@ struct ServiceDown {
 
 struct Incident {
   std::int64_t begin = 0, last_disturbance = 0, end = 0;
-  std::string title;
+  // The parts of the title. An empty one stands for `simply_lost`, the nodes of which no more is known.
+  std::vector<std::string> headlines, simply_lost;
   std::set<std::string> away, resources;  // Nodes until they have joined again; what failed or was down.
   bool lost_quorum = false, ongoing = false;
   bool during_roll = false, awaits_drill = false;
@@ -41,6 +44,9 @@ struct Incident {
       case What::kRoll:
       case What::kRollEnded:
         return during;
+      case What::kRestart:  // A rollout halts only after the failure that is its reason.
+        return during || (event.members.value("state", "") == "halted" && event.at_ms >= begin &&
+                          event.at_ms <= end + kQuietMs);
       case What::kQuorumLost:
         return during || disturbances.contains(&event);
       case What::kDrillBegan:
@@ -79,12 +85,15 @@ struct Incident {
 
   void disturb(const TimelineEvent& event) {
     const std::string& headline = event.headline.empty() ? event.text : event.headline;
-    if (title.empty())
-      title = headline;
-    else if (event.what == What::kNodeLost && away.empty())
-      title += ", and " + headline;
-    else if (event.what == What::kQuorumLost && !lost_quorum)
-      title += ", and quorum was lost";
+    const bool is_new_loss = event.what == What::kNodeLost && !away.contains(event.node);
+    if (is_new_loss && headline == event.node + " was lost") {
+      if (simply_lost.empty()) headlines.emplace_back();
+      simply_lost.push_back(event.node);
+    } else if (headlines.empty() || is_new_loss) {
+      headlines.push_back(headline);
+    } else if (event.what == What::kQuorumLost && !lost_quorum) {
+      headlines.emplace_back("quorum was lost");
+    }
     disturbances.insert(&event);
     if (event.what == What::kNodeLost) away.insert(event.node);
     if (event.what == What::kFailure) resources.insert(event.resource);
@@ -216,8 +225,20 @@ bool was_found_after_gap(const Outage& outage) {
   return outage.cause() == "found-stopped" && outage.unknown_ms() > 0;
 }
 
+std::string losses_text(const std::vector<std::string>& nodes) {
+  constexpr std::size_t kMostNamed = 4;
+  if (nodes.size() == 1) return nodes.front() + " was lost";
+  const std::size_t listed = nodes.size() > kMostNamed ? kMostNamed - 1 : nodes.size() - 1;
+  return fmt::format(
+      "{} and {} were lost", fmt::join(std::span(nodes).first(listed), ", "),
+      nodes.size() > kMostNamed ? fmt::format("{} more", nodes.size() - listed) : nodes.back());
+}
+
 std::string title_of(const Incident& incident) {
-  std::string title = incident.title;
+  std::string title;
+  for (const std::string& headline : incident.headlines)
+    title +=
+        (title.empty() ? "" : ", and ") + (headline.empty() ? losses_text(incident.simply_lost) : headline);
   if (title.empty()) {
     const auto& [resource, outage] = incident.outages.front();
     title = resource + " was down" + (outage.cause() == "no-quorum" ? " because quorum was lost" : "");

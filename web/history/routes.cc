@@ -138,15 +138,20 @@ Response get_incidents(const Request& request, cli::Session& cluster) {
 Response get_decision(const Request& request, cli::Session& cluster) {
   QueryReader query(request);
   const std::int64_t at = query.time("at");
+  const std::string resource = request.parameter("resource"), to = request.parameter("to");
   if (at == 0) query.refuse("at", "given");
+  if (!to.empty() && resource.empty()) query.refuse("resource", "given with \"to\"");
   if (!query.outcome()) return error_response(query.outcome().error());
   constexpr std::int64_t kLatest =
       std::chrono::duration_cast<Milliseconds>(WallTime::duration::max()).count();
-  const std::string resource = request.parameter("resource");
+  const crm::InputQuestion question{.resource = resource,
+                                    .at = WallTime(Milliseconds(std::min(at, kLatest))),
+                                    .moved_to = to,
+                                    .in_shell = false};
   crm::Words notes;
-  auto decision =
-      crm::past_input(cluster, resource, WallTime(Milliseconds(std::min(at, kLatest))), notes)
-          .and_then([&](crm::PastInput input) { return past_decision(std::move(input), resource); });
+  auto decision = crm::past_input(cluster, question, notes).and_then([&](crm::PastInput input) {
+    return past_decision(std::move(input), resource);
+  });
   if (!decision) {
     notes.insert(notes.begin(), decision.error().message);
     return error_response({decision.error().code, crm::join(notes, ". ")});
@@ -160,7 +165,7 @@ Response get_change(const Request& request, cli::Session& cluster) {
   const std::int64_t entry = query.number("entry", 1, INT64_MAX, 0);
   if (entry == 0) query.refuse("entry", "given");
   if (!query.outcome()) return error_response(query.outcome().error());
-  const auto sides = crm::sides_of(cluster, entry);
+  const auto sides = crm::sides_of(cluster, entry, request.parameter("journal"));
   if (!sides) return error_response(sides.error());
   SecretNames declared = declared_secrets(cluster, sides->before);
   declared.merge(declared_secrets(cluster, sides->after));
@@ -177,8 +182,8 @@ void add_history_routes(RouteTable& routes) {
               get_history,
               {"since", "until", "limit", "kind", "resource", "search", "node"}});
   routes.add({"GET", "/api/v1/incidents", get_incidents, {"since", "until", "search", "resource", "node"}});
-  routes.add({"GET", "/api/v1/decision", get_decision, {"at", "resource"}});
-  routes.add({"GET", "/api/v1/history/change", get_change, {"entry"}});
+  routes.add({"GET", "/api/v1/decision", get_decision, {"at", "resource", "to"}});
+  routes.add({"GET", "/api/v1/history/change", get_change, {"entry", "journal"}});
 }
 
 }  // namespace systole::web

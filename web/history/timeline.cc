@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "admin/changes/change_summary.h"
+#include "admin/changes/history.h"
 #include "admin/state/figures.h"
 #include "base/text.h"
 #include "cib/document/author.h"
-#include "cib/journal/notes.h"
 #include "report/status/fencing_words.h"
+#include "web/history/subject.h"
 
 namespace systole::web {
 namespace {
@@ -48,7 +49,9 @@ std::string failure_text(const ipc::Availability::Event& event) {
 class Timeline {
  public:
   Timeline(cli::Session& cluster, const TimelineQuery& query, const cib::Document& configuration)
-      : cluster_(cluster), query_(query), mask_(configuration), nodes_(configuration.section("nodes")) {}
+      : cluster_(cluster), query_(query), mask_(configuration), nodes_(configuration.section("nodes")) {
+    if (!query.resource.empty()) subject_.emplace(configuration, query.resource);
+  }
 
   Result<TimelinePage> read() {
     // In this order, so that of events at one time the cause comes below its effects.
@@ -88,22 +91,31 @@ class Timeline {
     return {};
   }
 
+  // The record has the moves of a member only under its outermost container, which ACLs may hide.
+  Result<ipc::Availability> read_record(ipc::AvailabilityRequest request) {
+    if (!subject_) return crm::read_availability(cluster_, request);
+    request.add_resources(subject_->outermost());
+    auto record = crm::read_availability(cluster_, request);
+    if (record || record.error().code != Errc::kDenied) return record;
+    request.set_resources(0, query_.resource);
+    return crm::read_availability(cluster_, request);
+  }
+
   Result<void> add_record() {
     if ((query_.kind == "change" || query_.kind == "fencing") && query_.resource.empty()) return {};
     ipc::AvailabilityRequest request;
     request.set_since_ms(query_.since_ms);
     request.set_until_ms(query_.until_ms);
-    request.set_most_events(wants("failure") && wants("move") && query_.search.empty() && query_.node.empty()
+    request.set_most_events(wants("failure") && wants("move") && query_.search.empty() &&
+                                    query_.node.empty() && !subject_
                                 ? static_cast<std::uint32_t>(query_.limit) + 1
                                 : UINT32_MAX);
-    if (!query_.resource.empty()) request.add_resources(query_.resource);
-    const auto record = crm::read_availability(cluster_, request);
+    const auto record = read_record(request);
     if (!record) return fail(record.error());
-    if (!query_.resource.empty())
-      for (const auto& resource : record->resources()) members_.insert(resource.id());
     for (const auto& event : record->events()) {
       const bool move = event.kind() == ipc::Availability::Event::MOVE;
       if (events_.size() > query_.limit || !wants(move ? "move" : "failure")) continue;
+      if (subject_ && !subject_->includes(event.resource())) continue;
       if (move) {
         add_move(event);
       } else {
@@ -117,9 +129,8 @@ class Timeline {
   void add_cluster_event(const ipc::Availability::ClusterEvent& event) {
     using Recorded = ipc::Availability::ClusterEvent;
     const std::string &node = event.node(), &by = event.by(), &resource = event.resource();
-    if (!query_.resource.empty() &&
-        (event.kind() != Recorded::CLEANUP || (!resource.empty() && !members_.contains(resource))))
-      return;
+    const bool of_resources = event.kind() == Recorded::CLEANUP || event.kind() >= Recorded::RESTART_ASKED;
+    if (subject_ && (!of_resources || (!resource.empty() && !subject_->includes(resource)))) return;
     const auto membership = [&](TimelineEvent::What what, const char* state, std::string text,
                                 std::string headline = {}) {
       add({what,
@@ -167,9 +178,41 @@ class Timeline {
       case Recorded::DRILL_PASSED:
       case Recorded::DRILL_FAILED:
         return add_drill(event);
+      case Recorded::RESTART_ASKED:
+        return add_restart(
+            event, "asked",
+            fmt::format("{} asked to restart {}{}", by.empty() ? "Someone" : cib::Author::parse(by).user,
+                        resource, node.empty() ? "" : " on " + node));
+      case Recorded::ROLLOUT_BEGAN:
+        return add_rollout(event, "began");
+      case Recorded::ROLLOUT_PAUSED:
+        return add_rollout(event, "paused");
+      case Recorded::ROLLOUT_HALTED:
+        return add_rollout(event, "halted");
+      case Recorded::ROLLOUT_RESUMED:
+        return add_rollout(event, "resumed");
+      case Recorded::ROLLOUT_ENDED:
+        return add_rollout(event, "ended");
       default:
         break;
     }
+  }
+
+  void add_restart(const ipc::Availability::ClusterEvent& event, const char* state, std::string text) {
+    add({kRestart,
+         event.at_ms(),
+         std::move(text),
+         {{"resource", event.resource()},
+          {"node", event.node()},
+          {"state", state},
+          {"author", event.by()},
+          {"detail", mask_.text(event.detail())}},
+         event.node(),
+         event.resource()});
+  }
+
+  void add_rollout(const ipc::Availability::ClusterEvent& event, const char* state) {
+    add_restart(event, state, fmt::format("The rollout of {} {}", event.resource(), state));
   }
 
   void add_roll(const ipc::Availability::ClusterEvent& event) {
@@ -255,23 +298,24 @@ class Timeline {
     if (!wants("change")) return {};
     const bool filtered =
         query_.until_ms != 0 || !query_.resource.empty() || !query_.search.empty() || !query_.node.empty();
-    const auto versions =
-        cluster_.history(filtered ? kJournalEntries : static_cast<unsigned>(query_.limit) + 1);
-    if (!versions) return fail(versions.error());
+    const auto history =
+        crm::read_history(cluster_, filtered ? kJournalEntries : static_cast<unsigned>(query_.limit) + 1);
+    if (!history) return fail(history.error());
+    if (!history->warning.empty()) notes_.push_back(history->warning + ".");
+    const std::vector<cli::JournalVersion>& entries = history->entries;
+    const std::vector<bool> wanted =
+        subject_ ? subject_->concerning(cluster_, entries) : std::vector<bool>(entries.size(), true);
     std::size_t added = 0;
-    for (const cli::JournalVersion& version : *versions)
-      if (added <= query_.limit && in_period(version.when * 1000) && add_change(version)) ++added;
+    for (std::size_t i = 0; i < entries.size() && added <= query_.limit; ++i)
+      if (wanted[i] && in_period(time_of(entries[i])) && add_change(entries[i])) ++added;
     return {};
   }
 
+  static std::int64_t time_of(const cli::JournalVersion& version) {
+    return std::max(version.when_ms, version.when * 1000);
+  }
+
   bool add_change(const cli::JournalVersion& version) {
-    const auto is_named = [&version](const std::string& id) {
-      return version.patch.find('"' + id + '"') != std::string::npos ||
-             version.patch.find('\'' + id + '\'') != std::string::npos ||
-             version.patch.find('-' + id + '\'') != std::string::npos;  // The end of a move: cli-prefer-ID.
-    };
-    if (!query_.resource.empty() && !is_named(query_.resource) && std::ranges::none_of(members_, is_named))
-      return false;
     const std::vector<crm::PatchedObject> patched = crm::patched_objects(version.patch, nodes_);
     std::vector<std::string> objects;
     for (const crm::PatchedObject& object : patched)
@@ -280,19 +324,21 @@ class Timeline {
     const std::string who = author.agent.empty()
                                 ? cib::with_login(author.user, author.login)
                                 : fmt::format("On {}, {}", author.node, cib::agent_text(author.agent));
-    const std::string note = cib::note_for_display(version.note);
-    const std::string text = !patched.empty() ? who + " " + crm::objects_text(patched)
-                             : note.empty()   ? who + " changed the configuration"
-                                              : "Configuration: " + note;
+    const std::string note = crm::entry_note(version);
+    const std::string text = !patched.empty()       ? who + " " + crm::objects_text(patched)
+                             : version.note.empty() ? who + " changed the configuration"
+                                                    : "Configuration: " + note;
     return add({kChange,
-                version.when * 1000,
+                time_of(version),
                 text + crm::switches_text(version.patch),
                 {{"version", version.version},
                  {"entry", version.entry},
+                 {"journal", version.node},
+                 {"lost", version.lost},
                  {"user", author.user},
                  {"login", author.login},
                  {"author", version.author},
-                 {"note", version.note},
+                 {"note", note},
                  {"objects", objects}}});
   }
 
@@ -300,7 +346,7 @@ class Timeline {
   const TimelineQuery& query_;
   Mask mask_;
   pugi::xml_node nodes_;
-  std::set<std::string> members_;  // The resource asked for, and those in it.
+  std::optional<Subject> subject_;  // The resource asked for.
   std::vector<TimelineEvent> events_;
   std::vector<std::string> notes_;
 };
@@ -308,8 +354,9 @@ class Timeline {
 }  // namespace
 
 std::string_view TimelineEvent::kind() const {
-  constexpr std::string_view kKinds[] = {"change", "failure", "fencing", "move", "node", "node",  "node",
-                                         "quorum", "quorum",  "cleanup", "roll", "roll", "drill", "drill"};
+  constexpr std::string_view kKinds[] = {"change", "failure", "fencing", "move",   "node",
+                                         "node",   "node",    "quorum",  "quorum", "cleanup",
+                                         "roll",   "roll",    "drill",   "drill",  "restart"};
   return kKinds[static_cast<std::size_t>(what)];
 }
 

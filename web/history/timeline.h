@@ -1,5 +1,5 @@
-// The timeline: configuration changes, failures, fencing, moves, nodes, quorum, cleanups, rolls and drills in
-// one list.
+// The timeline: configuration changes, failures, fencing, moves, nodes, quorum, cleanups, restarts, rolls and
+// drills in one list.
 #pragma once
 
 #include <array>
@@ -11,8 +11,8 @@
 namespace systole::web {
 
 // A request without a kind gets the first four, which are all that older clients know.
-inline constexpr std::array<std::string_view, 10> kEventKinds = {
-    "change", "failure", "fencing", "move", "node", "quorum", "cleanup", "roll", "drill", "all"};
+inline constexpr std::array<std::string_view, 11> kEventKinds = {
+    "change", "failure", "fencing", "move", "node", "quorum", "cleanup", "roll", "drill", "restart", "all"};
 
 struct TimelineEvent {
   enum class What {
@@ -29,7 +29,8 @@ struct TimelineEvent {
     kRoll,  // A turn begins, or the roll halts.
     kRollEnded,
     kDrillBegan,
-    kDrillEnded
+    kDrillEnded,
+    kRestart  // One is asked for, or a rollout takes a step.
   };
   What what = What::kChange;
   std::int64_t at_ms = 0;

@@ -185,7 +185,7 @@ bool explain_past(Shell& shell, const DocumentChoice& choice, const Words& words
   const auto session = shell.context().cluster();
   if (!session) return shell.error(session.error());
   Words warnings;
-  const auto input = past_input(**session, words.empty() ? "" : words[0], at, warnings);
+  const auto input = past_input(**session, {words.empty() ? "" : words[0], at}, warnings);
   for (const std::string& warning : warnings) shell.warn(warning);
   if (!input) return shell.error(input.error());
   if (choice.format == "text") shell.out(cli::printable_lines(input->heading));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "admin/changes/history.h"
 #include "admin/edit/fit.h"
 #include "admin/edit/redactor.h"
 #include "admin/edit/replay.h"
@@ -12,7 +13,6 @@
 #include "base/text.h"
 #include "cib/document/bzip2.h"
 #include "cib/document/saved.h"
-#include "cib/journal/notes.h"
 #include "cli/crm/commands/explain_time.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/report_nodes.h"
@@ -107,17 +107,18 @@ class ReportCollector {
 
   void add_history() {
     constexpr unsigned kVersions = 200;
-    const auto versions =
-        shell_.session().and_then([](cli::Session* session) { return session->history(kVersions); });
-    if (!versions) return missing("history.txt", versions.error());
+    const auto history =
+        shell_.session().and_then([](cli::Session* session) { return read_history(*session, kVersions); });
+    if (!history) return missing("history.txt", history.error());
+    if (!history->warning.empty()) missing("a part of history.txt", {Errc::kUnavailable, history->warning});
     // Deleted resources may have had other agents.
-    for (const auto& version : *versions)
+    for (const auto& version : history->entries)
       if (const auto patch = cib::parse_xml(version.patch))
         redactor_.declare(shell_.private_parameters(patch->document_element()));
     std::string& text = files_["history.txt"];
-    for (const auto& version : *versions) {
+    for (const auto& version : history->entries) {
       text += fmt::format("# {} {} {} {}\n", version.version, utc_text(WallTime(Seconds(version.when))),
-                          version.author, cib::note_for_display(version.note));
+                          version.author, entry_note(version));
       const auto patch = cib::parse_xml(version.patch);
       if (!patch) continue;
       redactor_.redact_tree(patch->document_element());

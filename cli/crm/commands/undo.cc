@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "admin/changes/history.h"
 #include "admin/operations/roll/roll_record.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
@@ -41,12 +42,13 @@ bool run_undo(Shell& shell, const Invocation& call) {
 Words undoable_versions(Shell& shell) {
   constexpr unsigned kOffered = 20;
   Words versions;
-  const auto entries =
-      shell.session().and_then([](cli::Session* session) { return session->history(kOffered); });
-  if (!entries) return versions;
-  for (const cli::JournalVersion& entry : *entries)
-    if (const auto author = cib::Author::parse(entry.author);
-        !entry.patch.empty() && !author.is_cluster() && author.agent.empty() && !roll::is_author(author))
+  const auto history =
+      shell.session().and_then([](cli::Session* session) { return read_history(*session, kOffered); });
+  if (!history) return versions;
+  for (const cli::JournalVersion& entry : history->entries)
+    if (const auto author = cib::Author::parse(entry.author); !entry.patch.empty() && !entry.lost &&
+                                                              !author.is_cluster() && author.agent.empty() &&
+                                                              !roll::is_author(author))
       versions.push_back(entry.version);
   return versions;
 }

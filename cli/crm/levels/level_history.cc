@@ -4,6 +4,7 @@
 
 #include "admin/changes/change_summary.h"
 #include "admin/changes/difference.h"
+#include "admin/changes/history.h"
 #include "admin/changes/sides.h"
 #include "base/text.h"
 #include "cib/document/author.h"
@@ -23,8 +24,7 @@ std::string log_line(Shell& shell, const cli::JournalVersion& version, pugi::xml
   std::string line = fmt::format(
       "{:<12} {} {}", version.version,
       version.when == 0 ? "(time not recorded) " : history_time(shell, version.when), version.author);
-  for (const std::string& part :
-       {objects_text(patched_objects(version.patch, nodes)), cib::note_for_display(version.note)})
+  for (const std::string& part : {objects_text(patched_objects(version.patch, nodes)), entry_note(version)})
     if (!part.empty()) line += "  " + part;
   return cli::printable(line) + '\n';
 }
@@ -39,29 +39,21 @@ std::string log_json(const std::vector<cli::JournalVersion>& versions, pugi::xml
     for (const PatchedObject& object : patched_objects(version.patch, nodes)) objects.push_back(object.name);
     list.push_back({{"version", version.version},
                     {"entry", version.entry},
+                    {"journal", version.node},
                     {"time", version.when == 0 ? Json() : Json(version.when)},
                     {"user", author.user},
                     {"login", author.login},
                     {"author", version.author},
-                    {"note", cib::note_for_display(version.note)},
+                    {"note", entry_note(version)},
+                    {"lost", version.lost},
                     {"objects", objects}});
   }
   return Json{{"versions", std::move(list)}}.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-// The merge that skipped `wanted`, if there is one.
-std::optional<cib::HistoryGap> gap_with(const std::vector<cli::JournalVersion>& versions,
-                                        const std::string& wanted) {
-  const auto version = cib::parse_version(wanted);
-  for (const auto& entry : versions) {
-    auto gap = cib::gap_in_note(entry.note);
-    if (version && gap && gap->first <= *version && *version <= gap->last) return gap;
-  }
-  return std::nullopt;
-}
-
 bool show_patch(Shell& shell, cli::Session& session, const cli::JournalVersion& version) {
-  const auto patch = version.patch.empty() ? difference_of(session, version.entry) : version.patch;
+  const auto patch =
+      version.patch.empty() ? difference_of(session, version.entry, version.node) : version.patch;
   if (!patch) return shell.error(patch.error());
   shell.out(patch->empty() ? "(no change of the configuration)\n" : patch_for_people(shell, *patch) + '\n');
   return true;
@@ -70,11 +62,11 @@ bool show_patch(Shell& shell, cli::Session& session, const cli::JournalVersion& 
 // A superseded CIB is compared with the one that has replaced it, which is the next entry.
 Result<Sides> compared_sides(cli::Session& session, const cli::JournalVersion& version) {
   if (cib::is_superseded_note(version.note)) {
-    auto next = sides_of(session, version.entry + 1);
+    auto next = sides_of(session, version.entry + 1, version.node);
     if (next) return Sides{std::move(next->after), std::move(next->before)};
     if (next.error().code != Errc::kNotFound) return next;
   }
-  return sides_of(session, version.entry);
+  return sides_of(session, version.entry, version.node);
 }
 
 bool show_definitions(Shell& shell, cli::Session& session, const cli::JournalVersion& version) {
@@ -109,17 +101,18 @@ bool run_log(Shell& shell, const Invocation& call) {
   }
   auto session = shell.session();
   if (!session) return shell.error(session.error());
-  auto versions = (*session)->history(std::min(most, kMost));
-  if (!versions) return shell.error(versions.error());
+  const auto history = read_history(**session, std::min(most, kMost));
+  if (!history) return shell.error(history.error());
+  if (!history->warning.empty()) shell.warn(history->warning);
   // Where ACLs hide the nodes, those keep their ids.
   const auto nodes = (*session)->cib({.section = "nodes"}).and_then([](const std::string& xml) {
     return cib::parse_xml(xml);
   });
   const pugi::xml_node section = nodes ? nodes->document_element() : pugi::xml_node();
   if (wants_json(*parsed))
-    shell.out(log_json(*versions, section));
+    shell.out(log_json(history->entries, section));
   else
-    for (const auto& version : *versions) shell.out(log_line(shell, version, section));
+    for (const auto& version : history->entries) shell.out(log_line(shell, version, section));
   return true;
 }
 
@@ -135,29 +128,23 @@ bool run_diff(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   const std::string& wanted = args[0];
   const auto is_wanted = [&](const cli::JournalVersion& version) { return version.version == wanted; };
-  auto versions = (*session)->history(kMost / 10);
-  if (versions && std::ranges::none_of(*versions, is_wanted)) versions = (*session)->history(kMost);
-  if (!versions) return shell.error(versions.error());
+  auto history = read_history(**session, kMost / 10);
+  if (history && history->entries.size() == kMost / 10 && std::ranges::none_of(history->entries, is_wanted))
+    history = read_history(**session, kMost);
+  if (!history) return shell.error(history.error());
   // After a merge several entries may have one number.
-  const auto matches = std::ranges::count_if(*versions, is_wanted);
+  const auto matches = std::ranges::count_if(history->entries, is_wanted);
   bool shown = true;
-  for (const auto& version : *versions) {
+  for (const auto& version : history->entries) {
     if (!is_wanted(version)) continue;
-    if (matches > 1 || version.patch.empty()) shell.out("# " + log_line(shell, version));
+    if (matches > 1 || version.patch.empty() || version.lost) shell.out("# " + log_line(shell, version));
     shown = show_entry(shell, **session, version) && shown;
   }
-  const auto gap = gap_with(*versions, wanted);
-  const bool has_patch =
-      std::ranges::any_of(*versions, [&](const auto& v) { return is_wanted(v) && !v.patch.empty(); });
-  if (gap && has_patch)
-    shell.warn(
-        fmt::format("Another partition also had a version {}; see the history on {}", wanted, gap->holders));
+  const auto absence = history->absence_of(wanted);
+  if (absence && matches == 0) return shell.error(*absence);
+  if (absence) shell.warn(*absence);
   if (matches > 0) return shown;
-  if (gap)
-    return shell.error(
-        fmt::format("Version {} was made while this node was away; see `crm history diff {}` on {}", wanted,
-                    wanted, gap->holders));
-  if (versions->size() == kMost)
+  if (history->entries.size() >= kMost)
     return shell.error(
         fmt::format("Version {} is not among the newest {} entries of the journal", wanted, kMost));
   return shell.error(fmt::format("version {} is not in the journal; `history log` lists them", wanted));
@@ -203,13 +190,13 @@ constexpr Command kCommands[] = {
      .run = run_dismiss},
 };
 
-constexpr Level kLevel = {.name = "history",
-                          .brief = "who changed the configuration, and when",
-                          .help =
-                              "Each node keeps the configuration changes it took part in, with author, time "
-                              "and patch. For changes\n"
-                              "made while it was away, `log` names the nodes that have them.",
-                          .commands = kCommands};
+constexpr Level kLevel = {
+    .name = "history",
+    .brief = "who changed the configuration, and when",
+    .help =
+        "Each node keeps the changes of the configuration with author, time and patch. For those\n"
+        "that were made while it was away, it asks the other members.",
+    .commands = kCommands};
 
 }  // namespace
 

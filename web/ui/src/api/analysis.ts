@@ -104,7 +104,7 @@ export interface Decision {
 }
 
 export const getScenario = (events: string[]) => get<Scenario>("scenario", { events: events.join(";") });
-export const getDecision = (at: string, resource: string) => get<Decision>("decision", { at, resource });
+export const getDecision = (at: string, resource: string, to: string) => get<Decision>("decision", { at, resource, to });
 export const getExplanation = (resource: string) => get<Explanation>("explanation", { resource });
 export const getConstraints = (resource: string) => get<Constraints>("constraints", { resource });
 export const getSurvey = () => get<Survey>("whatif");

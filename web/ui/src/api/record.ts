@@ -4,12 +4,22 @@ import { get, type Query } from "./client";
 import type { Change } from "./configuration";
 
 export type HistoryEvent = { time: number; text: string } & (
-  | { kind: "change"; version: string; entry: number; author: string; note: string; objects: string[] }
+  | {
+      kind: "change";
+      version: string;
+      entry: number;
+      journal: string;
+      lost: boolean;
+      author: string;
+      note: string;
+      objects: string[];
+    }
   | { kind: "failure"; resource: string; reason: string }
   | { kind: "move"; resource: string; from: string; to: string; why: string }
   | { kind: "node" | "quorum"; state: string; partition: string }
   | { kind: "cleanup"; author: string }
   | { kind: "roll" | "drill"; state: string; detail: string }
+  | { kind: "restart"; state: string; detail: string }
   | { kind: "fencing"; state: string; device: string; executed_by: string; origin: string; remark: string }
 );
 
@@ -63,6 +73,7 @@ export interface ResourceRecord {
   unplanned_outages: number;
   planned_outages: number;
   outages: Outage[];
+  unknown: { begin: number; end: number; cause: string; node: string }[];
 }
 
 export interface Availability {
@@ -75,5 +86,6 @@ export interface Availability {
 
 export const getHistory = (query: Query) => get<History>("history", query);
 export const getIncidents = (query: Query) => get<Incidents>("incidents", query);
-export const getChange = (entry: number) => get<{ difference: Change[] }>("history/change", { entry: String(entry) });
+export const getChange = (entry: number, journal: string) =>
+  get<{ difference: Change[] }>("history/change", { entry: String(entry), journal });
 export const getAvailability = (query: Query) => get<Availability>("availability", query);

@@ -8,7 +8,6 @@ const WIDTH = 1000;
 const HEIGHT = 20;
 const NARROWEST = 5;
 const BANDS = { up: [7, 6], uncertain: [7, 6], unknown: [7, 6], planned: [4, 12], unplanned: [0, 20] } as const;
-const WHY_UNKNOWN = "as in a maintenance or while its node is lost";
 
 type Kind = keyof typeof BANDS;
 
@@ -32,6 +31,21 @@ function canvas(width: number, label: string, blocks: SVGElement[]): SVGElement 
   );
 }
 
+function whyUnknown({ cause, node }: ResourceRecord["unknown"][number]): string {
+  if (cause === "maintenance") return "unknown, because of a maintenance";
+  return cause === "node-lost" ? `unknown, because ${node} was lost` : "unknown, because it had not been probed yet";
+}
+
+/** The time from `start` on that lies in at least one of the periods. */
+function covered(periods: { begin: number; end: number }[], start: number): number {
+  let [sum, reached] = [0, start];
+  for (const { begin, end } of [...periods].sort((a, b) => a.begin - b.begin)) {
+    sum += Math.max(0, end - Math.max(begin, reached));
+    reached = Math.max(reached, end);
+  }
+  return sum;
+}
+
 export function strip(record: ResourceRecord, { since, until, gaps }: Availability): SVGElement {
   const start = record.since ?? until;
   const position = (time: number) => ((Math.min(Math.max(time, start), until) - since) / (until - since || 1)) * WIDTH;
@@ -44,22 +58,21 @@ export function strip(record: ResourceRecord, { since, until, gaps }: Availabili
     record.outages
       .filter((outage) => outage.planned === planned)
       .map(({ begin, end, text }) => span(planned ? "planned" : "unplanned", begin, end, text));
-  const unknown = gaps
-    .filter(({ end }) => (end ?? until) > start)
-    .map(({ begin, end }) => span("unknown", begin, end, "nothing was recorded"));
-  // Of a resource's own unknown time, the record has only the sum. While that state lasts, the sum is drawn at the end.
-  const inGaps = gaps.reduce((sum, { begin, end }) => sum + Math.max(0, (end ?? until) - Math.max(begin, start)), 0);
-  const own = record.unknown_seconds - inGaps;
-  if (record.state === "unknown" && own > 0) unknown.push(span("unknown", until - own, null, `unknown, ${WHY_UNKNOWN}`));
-  // Afterwards it has no place. If it would be wide enough to be seen, no part of the bar can be called up.
-  const isUncertain = record.state !== "unknown" && own >= Math.max(1, ((until - since) * NARROWEST) / WIDTH);
+  const periods = [
+    ...record.unknown.map((time) => ({ ...time, text: whyUnknown(time) })),
+    ...gaps.map(({ begin, end }) => ({ begin, end: end ?? until, text: "nothing was recorded" })),
+  ].filter(({ end }) => end > start);
+  const unknown = periods.map(({ begin, end, text }) => span("unknown", begin, end, text));
+  // Only the newest periods are listed. If the others would be wide enough to be seen, no part of the bar can be called up.
+  const unplaced = record.unknown_seconds - covered(periods, start);
+  const isUncertain = unplaced >= Math.max(1, ((until - since) * NARROWEST) / WIDTH);
   // Only the newest outages are listed; before the oldest of them the bar would wrongly show none.
   const allListed = record.outages.length >= record.planned_outages + record.unplanned_outages;
   const drawnFrom = allListed ? start : (record.outages.at(-1)?.begin ?? until);
   const recorded = record.up_seconds + record.planned_seconds + record.unplanned_seconds + record.unknown_seconds;
   const drawnUntil = record.state === "deleted" ? start + recorded : until;
   const ground = isUncertain
-    ? span("uncertain", drawnFrom, drawnUntil, `${duration(own)} of this time is unknown, ${WHY_UNKNOWN}`)
+    ? span("uncertain", drawnFrom, drawnUntil, `another ${duration(unplaced)} of this time is unknown`)
     : span("up", drawnFrom, drawnUntil, "recorded");
   const blocks = record.since === null ? [] : [ground, ...outages(true), ...unknown, ...outages(false)];
   return canvas(WIDTH, `${record.unplanned_outages} unplanned and ${record.planned_outages} planned outages`, blocks);

@@ -37,16 +37,27 @@ export class DecisionPage implements Page {
 
   update({ resources, time }: Overview): void {
     if (this.element.hasChildNodes()) return;
-    const asked = { at: this.query.get("at") ?? String(time + 1), resource: this.query.get("resource") ?? "" };
-    const loader = new Loader(() => getDecision(asked.at, asked.resource), decisionView);
+    const asked = {
+      at: this.query.get("at") ?? String(time + 1),
+      resource: this.query.get("resource") ?? "",
+      to: this.query.get("to") ?? "",
+    };
+    const subject = () =>
+      asked.to
+        ? `The transition that moved ${asked.resource} to ${asked.to}.`
+        : "The last transition up to that time which acted on the resource.";
+    const lead = h("span", {}, subject());
+    const loader = new Loader(() => getDecision(asked.at, asked.resource, asked.to), decisionView);
     const refine = (name: keyof typeof asked) => (value: string) => {
       asked[name] = value;
+      asked.to = "";
+      lead.textContent = subject();
       remember("decision", asked);
       if (asked.at) loader.load();
     };
     const ids = new Set([asked.resource, ...resources.map(({ id }) => id)].filter(Boolean));
     this.element.append(
-      pageHeading(this.title, "The last transition up to that time which acted on the resource."),
+      pageHeading(this.title, lead),
       h(
         "div",
         { class: "fields" },

@@ -28,6 +28,11 @@ function kindBadge(event: HistoryEvent): HTMLElement {
     case "drill":
       if (event.state === "halted" || event.state === "not as predicted") return badge("bad", "cross", capitalize(event.kind));
       return badge(event.state === "as predicted" ? "good" : "idle", "wrench", capitalize(event.kind));
+    case "restart": {
+      const label = event.state === "asked" ? "Restart" : "Rollout";
+      if (event.state === "halted") return badge("bad", "cross", label);
+      return event.state === "paused" ? badge("warn", "pause", label) : badge("idle", "wrench", label);
+    }
     default:
       return badge("idle", event.kind === "cleanup" ? "wrench" : "pencil", capitalize(event.kind));
   }
@@ -35,12 +40,13 @@ function kindBadge(event: HistoryEvent): HTMLElement {
 
 function particulars(event: HistoryEvent): Child {
   const join = (...parts: string[]) => parts.filter(Boolean).join(" · ");
-  if (event.kind === "change") return join(`Version ${event.version}`, event.author, event.note);
+  if (event.kind === "change")
+    return join(`Version ${event.version}`, event.author, event.text.includes(event.note) ? "" : event.note);
   if (event.kind === "failure") return event.reason;
   if (event.kind === "move") return event.why && `Cause: ${event.why}`;
   if (event.kind === "node") return `As seen by ${event.partition}`;
   if (event.kind === "cleanup") return event.author;
-  if (event.kind === "roll" || event.kind === "drill") return event.detail;
+  if (event.kind === "roll" || event.kind === "drill" || event.kind === "restart") return event.detail;
   if (event.kind !== "fencing") return undefined;
   const { device, executed_by, origin, remark } = event;
   return join(device && `Device ${device}`, executed_by && `run on ${executed_by}`, origin && `requested by ${origin}`, remark);
@@ -50,38 +56,43 @@ function decisionLink(event: HistoryEvent): Child {
   if (event.kind !== "move") return undefined;
   return [
     event.why && " · ",
-    h("a", { href: address("decision", { resource: event.resource, at: String(event.time) }) }, "Why there?"),
+    h("a", { href: address("decision", { resource: event.resource, at: String(event.time), to: event.to }) }, "Why there?"),
   ];
 }
 
-function changeView(version: string, changes: Change[]): Child {
+type ChangeEvent = Extract<HistoryEvent, { kind: "change" }>;
+
+/** The number of a version that has lost a merge may name another change on the side that has won. */
+function changeView({ version, lost }: ChangeEvent, changes: Change[]): Child {
   if (changes.length === 0) return muted("This entry changed no object of the configuration.");
   const differences = changes.map(({ before, after }) => difference(before, after));
-  return h("div", { class: "stack" }, differences, h("p", {}, button("Undo this change", undo(version).run, { class: "small" })));
+  return h(
+    "div",
+    { class: "stack" },
+    differences,
+    !lost && h("p", {}, button("Undo this change", undo(version).run, { class: "small" })),
+  );
 }
 
-function differenceButton(version: string, entry: number): HTMLElement {
+function differenceButton(event: ChangeEvent): HTMLElement {
   const loader = new Loader(
-    () => getChange(entry),
-    (change) => changeView(version, change.difference),
+    () => getChange(event.entry, event.journal),
+    (change) => changeView(event, change.difference),
   );
-  const toggle = (event: Event) => (event.target as HTMLDetailsElement).open && loader.load();
+  const toggle = ({ target }: Event) => (target as HTMLDetailsElement).open && loader.load();
   return h("details", { "data-self-updating": true, on: { toggle } }, h("summary", {}, "Difference"), loader.element);
 }
 
 function entry(event: HistoryEvent): HTMLElement {
   return h(
     "li",
-    { "data-key": event.kind === "change" ? event.entry : `${event.time} ${event.text}`, "data-kind": event.kind },
+    {
+      "data-key": event.kind === "change" ? `${event.journal} ${event.entry}` : `${event.time} ${event.text}`,
+      "data-kind": event.kind,
+    },
     h("time", { datetime: new Date(event.time * 1000).toISOString() }, event.time > 0 ? timeOfDay(event.time) : "–"),
     kindBadge(event),
-    h(
-      "div",
-      {},
-      event.text,
-      detail([particulars(event), decisionLink(event)]),
-      event.kind === "change" && differenceButton(event.version, event.entry),
-    ),
+    h("div", {}, event.text, detail([particulars(event), decisionLink(event)]), event.kind === "change" && differenceButton(event)),
   );
 }
 

@@ -20,6 +20,7 @@ const KINDS: Choice[] = [
   ["node", "Nodes"],
   ["quorum", "Quorum"],
   ["cleanup", "Cleanups"],
+  ["restart", "Restarts and rollouts"],
   ["roll", "Rolls"],
   ["drill", "Drills"],
 ];
@@ -38,6 +39,8 @@ export class HistoryPage implements Page {
     const { since, until, search, resource, node } = this.filter;
     return getIncidents({ since, until, search, resource, node });
   }, incidentsView);
+  private readonly results = h("div", { class: "stack wide-gaps" });
+  private readonly reversed = notice("warn", "", "“To” is before “From”. Change one of them.");
   private limit = FEW;
 
   constructor(query: URLSearchParams) {
@@ -54,9 +57,14 @@ export class HistoryPage implements Page {
     const refine = (name: keyof typeof this.filter) => (value: string) => {
       this.filter[name] = value;
       remember("history", this.filter);
+      if (!this.checkPeriod()) return;
       this.loader.load();
       this.incidents.load();
     };
+    this.results.append(
+      panel("Incidents", undefined, this.incidents.element),
+      panel("Timeline", labelled("Kind of event", select("kind", KINDS, kind, refine("kind"))), this.loader.element),
+    );
     this.element = h(
       "div",
       { class: "stack wide-gaps" },
@@ -73,13 +81,23 @@ export class HistoryPage implements Page {
         field("To", timePicker("until", until, refine("until"))),
         field("Search", searchBox("Search events", search, refine("search"))),
       ),
-      panel("Incidents", undefined, this.incidents.element),
-      panel("Timeline", labelled("Kind of event", select("kind", KINDS, kind, refine("kind"))), this.loader.element),
+      this.results,
     );
+    this.checkPeriod();
+  }
+
+  /** Shows either the results, or why there can be none. */
+  private checkPeriod(): boolean {
+    const { since, until } = this.filter;
+    const isValid = !(since && until && Number(until) < Number(since));
+    const [shown, other] = isValid ? [this.results, this.reversed] : [this.reversed, this.results];
+    other.replaceWith(shown);
+    return isValid;
   }
 
   /** Fencing and the record change without a new version. */
   update({ version, time }: Overview): void {
+    if (!this.checkPeriod()) return;
     for (const loader of [this.loader, this.incidents]) loader.follow(`${version} ${time}`);
   }
 
