@@ -86,6 +86,7 @@ std::unique_ptr<Cluster> Run::start(std::uint64_t seed, const SeedOptions& optio
   shape.remotes = workload_.remotes;
   shape.has_helpers = workload_.sick;
   shape.wait_for_consensus = seed % 3 != 2;
+  // S16 makes every plan twice, so it runs in only one of 16 seeds.
   shape.double_checks = seed % 16 == 1;
   if (adjust) adjust(shape);
   auto cluster = std::make_unique<Cluster>(world_, std::move(shape));

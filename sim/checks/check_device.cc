@@ -31,9 +31,10 @@ class DeviceVotes : public Checker {
     return std::ranges::none_of(
         a.members, [&](const NodeLife& life) { return std::ranges::count(b.members, life) > 0; });
   }
-  // A majority that a node still believes in, as after a pause, does not rest on the device. That one of its
-  // members has restarted and is in the other view makes it no more of a rival than if it had only moved
-  // there.
+  // A node that wakes from a pause believes in its old view until its ring notices the loss, which takes up
+  // to `token` plus `consensus`. If a member of that view has restarted and joined a later view, the two
+  // share no life, but they do share a node. They are no rivals, unless the old view counts the device's
+  // vote.
   bool outlived(const Machine& old, const Machine& later) const {
     const bool just_woken = bench_.world().now() <= old.host->paused_until() + old.ring->status().patience;
     return just_woken && !old.quorum.device_casts &&
@@ -57,6 +58,7 @@ class DeviceVotes : public Checker {
     const bool quorum = a.quorum.quorate && b.quorum.quorate && !outlived(a, b) && !outlived(b, a),
                vote = a.quorum.device_casts && b.quorum.device_casts;
     if (!quorum && !vote) return;
+    // A node that waits for the device may seem to keep its previous quorum for kBetween.
     if (between_views(a) || between_views(b)) {
       const Time now = bench_.world().ring_now();
       auto& [seen, since] = between_[{a.id, b.id}];

@@ -34,6 +34,7 @@ class Elections : public Checker {
         if (b->id <= a->id) continue;
         int& looks = looks_[{a->id, b->id}];
         looks = rivals(*a, *b) ? looks + 1 : 0;
+        // A view that has lost its members keeps its quorum until the ring has noticed that.
         if (looks * kLook > kStale + bench_.cluster.consensus_wait())
           bench_.violated(
               "S6 one quorum",

@@ -100,6 +100,7 @@ class Failover : public Liveness {
   }
 
   static constexpr std::string_view kLastFailure = "last-failure-";
+  // The partition must have been well for this long, and its fencing devices for Liveness::kFencing.
   static constexpr Seconds kPatience{120};
   static constexpr Seconds kTurn{180};   // With stonith-head-start=turns: the timeouts of two devices.
   static constexpr Seconds kExpiry{20};  // The only failure-timeout that is drawn.

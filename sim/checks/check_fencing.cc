@@ -155,6 +155,7 @@ class Fencing : public Checker {
     const NodeId target = bench_.cluster.machine(event.node).id;
     const auto seen = std::ranges::find(m.view.members, target, &NodeLife::node);
     if (seen == m.view.members.end() || stop_failed_.contains(*seen)) return;
+    // A fencing that was ordered without the ticket may still be attempted after it is granted again.
     const bool lost_ticket = without_ticket_ && bench_.world().now() - *without_ticket_ < kAttempts;
     const bool runs = std::ranges::any_of(bench_.workload.ticketed, [&](const std::string& service) {
       return bench_.real().active(event.node, service);

@@ -54,6 +54,8 @@ class Notifications : public Liveness {
   }
 
  private:
+  // It begins anew with each view, fault or slow action, and while the DC waits for a fencing or for a remote
+  // node.
   static constexpr Seconds kBound{90};
 
   // A notification that an instance is owed, once the action has ended well.
@@ -95,6 +97,7 @@ class Notifications : public Liveness {
     const auto told = bench_.told_to_stop.find({event.node, event.resource});
     if (down && (told == bench_.told_to_stop.end() || told->second < ended_[event.node])) return;
     const Machine& reporter = bench_.cluster.through(event.node);
+    // Without quorum and in maintenance mode nothing is owed, because the cluster may not call the agents.
     if (!reporter.alive() || !reporter.quorum.quorate || in_maintenance(reporter)) return;
     std::set<std::string> owed;
     if (event.action == "start") owed.insert(event.node);

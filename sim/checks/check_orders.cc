@@ -135,7 +135,8 @@ class Orders : public Checker {
     RingId view;
   };
 
-  // A node that was fenced for a failed stop follows a failed probe with one stop. Sees every event.
+  // If a node was fenced for the failed stop of a resource, it follows a failed probe of that resource or of
+  // a companion with one stop, which needs no order. This function must see every event.
   bool is_stop_after_failed_probe(const Event& event) {
     const std::pair key{event.node, event.resource};
     if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code != 0 && event.code != 7 &&
@@ -223,6 +224,7 @@ class Orders : public Checker {
     }
   }
 
+  // For this long after a death is known, an earlier plan may still start what follows the dead resource.
   static constexpr Seconds kPlanMost{30};
   std::map<std::string, std::string> last_on_;  // Where it was last started.
   std::map<std::string, Time>

@@ -18,6 +18,7 @@ class Places : public Checker {
     const bool starts =
         event.action == "start" || event.action == "migrate_from" || event.action == "promote";
     for (const Workload::Ban& ban : bench_.workload.rules.bans) {
+      // Where resource discovery is forbidden, so is every action, including a monitor.
       if (ban.service != event.resource || !ban.holds_on(event.node) || (!starts && !ban.unseen)) continue;
       bench_.violated("S10 location",
                       fmt::format("{} of {} runs on {}, where {}", event.action, event.resource, event.node,

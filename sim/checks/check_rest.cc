@@ -200,6 +200,7 @@ void Rest::in_order() {
   }
 }
 
+// Colocations by a node attribute (the rack) are judged only here, at rest.
 void Rest::colocated() {
   const Workload::Rules& rules = bench_.workload.rules;
   // Whether `first` runs where `node` is.

@@ -192,6 +192,8 @@ class Departures : public Checker {
     bench_.world().after(kLook, [this] { look(); });
   }
 
+  // The ring's wait for `consensus` is added to both bounds. The longer one applies while other nodes come
+  // and go, or a disk is slow or read-only. Neither applies during network faults or pauses.
   static constexpr Duration kOut = Seconds(2), kOutInTurmoil = Seconds(6), kLook = Milliseconds(200);
   Time last_change_{};                             // When a node last came or died.
   static constexpr Duration kLatest = Seconds(3);  // NetworkFaults::spike_most

@@ -103,8 +103,12 @@ class Services : public Checker {
     const auto told = bench_.told_to_stop.find({event.node, event.resource});
     const Time began = began_[{event.node, event.resource}];
     const Time asked = told == bench_.told_to_stop.end() ? began : std::min(began, told->second);
+    // On a remote node, an earlier holder of the connection may have asked for it.
     if (asked <= viewed(event.node) || asked <= bench_.cluster.taken_over(event.node)) return;
     for (const auto& order : bench_.workload.rules.orders) {
+      // After one of several resources, or after a bundle, `then` need not stop first, so Rest::in_order()
+      // judges it. Only the start is judged of an asymmetric order, and of a promotion that is ordered after
+      // a start, because an order never demotes. An order that begins with a stop or demotion is not judged.
       if (order.down != Down::kBefore || std::ranges::count(order.first, up) == 0) continue;
       const std::string& then = order.then.service;
       for (const std::string& node : where(order.then)) {
@@ -348,6 +352,7 @@ class Agents : public Checker {
     const Machine& m = bench_.cluster.through(event.node);
     const Duration settled =
         m.alive() ? bench_.world().now() - std::max(maintained_[m.id], changed_[m.id]) : Duration{};
+    // Actions that were ordered before the maintenance may still begin for 30 s.
     if (changes && maintained_[m.id] != Time{} && settled > Seconds(30)) {
       bench_.violated("S18 maintenance", fmt::format("{} of {} on {} in maintenance mode", event.action,
                                                      event.resource, event.node));
@@ -356,6 +361,7 @@ class Agents : public Checker {
     // Frozen is what is elsewhere: what was active in this part may be moved in it, and restarted. So may
     // what is only demoted.
     const bool its_own = keeps(event) && own_[m.id].contains(event.resource);
+    // Actions that were ordered with quorum may still begin for 25 s after the view has changed.
     if (begins && forbidden && !its_own && m.alive() && bench_.world().now() - changed_[m.id] > Seconds(25)) {
       bench_.violated("N no-quorum-policy",
                       fmt::format("{} of {} on {} without quorum", event.action, event.resource, event.node));
@@ -407,6 +413,7 @@ class Agents : public Checker {
       maintained_[m.id] = bench_.world().now();
   }
   bool quorate(const Machine& m) const { return m.view.members.empty() || bench_.quorate(m); }
+  // Nothing is required while agents fail, or for this long afterwards, because their stops may be held up.
   static constexpr Duration kTrouble = Seconds(240);
   // Unless the policy is "freeze", a node that has been without quorum for two minutes runs nothing, unless
   // its agents could not; with "demote", only what can be demoted, and that is.

@@ -90,6 +90,7 @@ class SickChanges : public Checker {
       changed = std::max(changed, m.condition_since);
     }
     if (!are_enough(healthy, *asked.author)) return std::nullopt;
+    // If the healthy members are no majority of the nodes, they first wait for a disk that hangs.
     const bool waits = hangs && 2 * healthy <= bench_.workload.nodes;
     return std::max(asked.when + kAtOnce, changed + (waits ? kAfterHanging : kAtOnce));
   }
@@ -131,6 +132,8 @@ class SickChanges : public Checker {
         std::ranges::count_if(bench_.cluster.machines(), [&](const auto& m) { return has_stored(*m, name); });
     if (!are_enough(static_cast<std::size_t>(copies), author))
       bench_.violated("S8 acknowledged change", fmt::format("{} is on only {} disks", name, copies));
+    // A lone node's change is promised to stay only if that node has marked it as a majority's. The checker
+    // does not notice if the node fails to set that mark.
     const bool is_alone = author.view.members.size() == 1;
     if (!is_alone || (author.quorum.two_node && author.node->cib().last_majority() == author.view.id))
       promised_.insert(name);

@@ -33,6 +33,8 @@ class Stacks : public Liveness {
   }
 
  private:
+  // It begins anew with each view, fault or slow action, and while the DC waits for a fencing, for its turn
+  // or for a remote node. A stack's own faults do not renew it, because it must recover from those.
   static constexpr Seconds kBound{90};
 
   struct Life {  // Of a node's daemon.

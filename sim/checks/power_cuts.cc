@@ -63,6 +63,9 @@ class PowerCuts : public Checker {
   void check_survivor(const ClusterWorld::Event& cut) {
     const auto other = off_by_.find(cut.by);
     if (bench_.workload.nodes != 2 || other == off_by_.end() || other->second != cut.node) return;
+    // Both may end up off within 200 s of an order through a device that fails, lies or acts late, or that
+    // needs more than 4 s while the nodes take no turns. So they may after a false reading of "off". These
+    // are the documented limits of the race between two nodes, and S4 allows them too.
     if (limits_.exceeded()) return;
     bench_.violated("S20 one survivor",
                     fmt::format("{} and {} have switched each other off", cut.node, cut.by));

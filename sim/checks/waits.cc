@@ -33,6 +33,7 @@ LongestWaits longest_waits(const Workload& workload) {
   const auto document = cib::Document::parse(workload.cib);
   check(document.has_value(), "the workload's document parses");
   const Configuration config = pengine::engine::read_configuration(*document, LocalTime(WallTime{}));
+  // The wait for another node's order and then for the node's own turn lasts at most three turns.
   LongestWaits waits{.order = one_turn(config), .turn = 3 * one_turn(config), .remote = {}};
   for (const pengine::engine::Node& node : config.nodes)
     if (node.connection) waits.remote[node.name] = reconnection(config, node.connection, workload.nodes);

@@ -67,6 +67,8 @@ class HealthTruth : public Liveness {
 
   // Until a monitor has seen it, and then for a stop, a start and a promotion that use up their timeouts.
   static constexpr Seconds kExcused{150};
+  // Health has kRecovery to pass again once the cluster is at rest. An alert may lag behind its cause by
+  // kAnnouncing, and may be repeated or lack a cause for that long after a new view or a cleanup.
   static constexpr Seconds kLook{1}, kRecovery{60}, kAnnouncing{30};
   // A failure counts from when all members must know it, and until the shortest failure-timeout.
   static constexpr Seconds kKnown{3}, kRemembered{15};

@@ -29,6 +29,7 @@ std::map<std::string, std::string> objects_of(const cib::Document& document) {
 
 void PastJudge::expect(const Machine& m, Origin origin) {
   lacking_.insert(m.name);
+  // A host with this cluster's name and a journal without an identity may be merged as an outdated node.
   if (origin == Origin::kOtherCluster) foreign_.insert(m.name);
   if (origin == Origin::kOtherCluster || origin == Origin::kOldNamesake)
     committed_.foreign_hosts.insert(m.name);
@@ -112,6 +113,7 @@ void PastJudge::check_set_aside(const Machine& m) {
       bench_.violated(kSetAside,
                       fmt::format("{} has set this cluster's configuration aside in {}", m.name, path));
   }
+  // A full disk has no room for the file.
   if (foreign_.contains(m.name) && !has_foreign && !were_full_.contains(m.name))
     bench_.violated(kSetAside, m.name + " has not kept the configuration of its former cluster");
 }

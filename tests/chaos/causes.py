@@ -1,4 +1,7 @@
-"""Why a cluster may stop or demote a healthy copy. A cause names the nodes and the resources that it concerns, and it expires."""
+"""Why a cluster may stop or demote a healthy copy. A cause names the nodes and the resources that it concerns, and it expires.
+
+A cleanup or a refresh is no cause. Neither is a better placement, because the configuration's stickiness outweighs its preferences.
+"""
 import dataclasses
 import math
 from collections.abc import Iterator

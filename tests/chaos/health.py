@@ -42,7 +42,10 @@ class Health:
         return deadline(end, self.seconds, self.obstacles)
 
     def _harms(self) -> list[Span]:
-        """A loss of power makes a node healthy again, unless the fault outlasts it."""
+        """The reasons to fence a node: a failed stop, a chore that has announced it, and a fault beyond the patience.
+
+        A loss of power makes a node healthy again, unless the fault outlasts it.
+        """
         def off(node: str, after: float) -> float:
             switched = [each.what for each in self.records
                         if each.node == node and each.time <= after and each.what in (What.ON, *POWERLESS)]

@@ -100,6 +100,7 @@ class Verdict:
 
     @property
     def outcome(self) -> Outcome:
+        """A stall of this machine that outlasts the token can cost a healthy node, so it makes the round void."""
         if self.stall > TOKEN and not any(each in INEXCUSABLE for each in self.offences):
             return Outcome.VOID
         return Outcome.FAILED if self.violations else Outcome.PASSED

@@ -59,7 +59,11 @@ def _recovered(health: Health, time: float) -> float:
 
 
 def _explained(health: Health, outage: Outage) -> Iterator[Span]:
-    """When the outage was announced, or a fault explains it. One that a chore's check had to know explains nothing after that."""
+    """When the outage was announced, or a fault explains it.
+
+    A fault explains it only if it may cost a node or hits that service, which a lost arbitrator never does. It explains nothing
+    after a chore that began KNOWN seconds later, because the chore's check had to know of the fault.
+    """
     contact = health.contact
     for deed in contact.deeds:
         if outage.service in deed.stopped and deed.begin <= outage.begin <= deed.undone + LONGEST_MOVE:

@@ -15,6 +15,7 @@ SERVICES = (DB, STORE, CACHE, APP)
 OUTAGE_KINDS = ("not-running", "no-primary", "blocked")
 SICK = "node-sick"
 BLIND_KINDS = ("no-quorum", "no-dc")  # The node cannot know how the services are, and says so.
+# A finding of one of these kinds counts as a report of every service that is down.
 UNKNOWN_KINDS = (*BLIND_KINDS, "no-membership", "not-synchronised", "unclean")
 SLACK = 3  # Seconds between one step of a recovery and the next, on a busy machine.
 NOTICING = MONITOR_INTERVAL + MONITOR_TIMEOUT + SLACK  # Also longer than a silent node is waited for.

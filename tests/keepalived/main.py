@@ -40,6 +40,8 @@ class Result:
 
 
 def parse() -> argparse.Namespace:
+    # With five rounds on a core, keepalived's scripts for one transition can begin more than judge.CLEARLY apart, and the judge
+    # takes that for an order.
     arguments = campaigns.parser("keepalived", __doc__, f"{ROUNDS}, or {MUTANT_ROUNDS} with --mutant", jobs_per_core=3)
     add = arguments.add_mutually_exclusive_group().add_argument
     add("--mutant", choices=MUTANTS, metavar="M",

@@ -13,7 +13,7 @@ from lab.client import LabError
 from lab.postgresql.site import Site
 from lab.write_judge import Offence, Violation, Write, longest_gap
 
-LAG = 15  # Seconds by which they may be behind.
+LAG = 15  # Seconds by which health and the status may be behind the clients, in either direction.
 
 
 @dataclasses.dataclass(frozen=True)
