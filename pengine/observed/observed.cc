@@ -163,10 +163,13 @@ class Observer {
     }
   }
 
-  // Without fencing, a node that is gone is taken to run nothing.
+  // Without fencing, a node that is gone is taken to run nothing, unless it has left in order while it was in
+  // maintenance: its history then says what it has left running.
   bool history_counts(NodeId id) const {
     const Node& node = config_[id];
-    if (node.kind == Node::Kind::kCluster) return observed_[id].online || config_.policy.fencing.enabled;
+    if (node.kind == Node::Kind::kCluster)
+      return observed_[id].online || config_.policy.fencing.enabled ||
+             (observed_[id].maintenance && !observed_[id].expected_member);
     if (const std::string_view name = states_[id].attribute("container").value();
         !node.container && !name.empty()) {
       // A replica that is no longer configured has ended with its container.

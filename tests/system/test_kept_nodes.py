@@ -83,6 +83,34 @@ def stopped_in_maintenance(suite):
             expect(site.cluster.view("n1").configured == ["n1", "n3"], site.cluster.text("n1"))
 
 
+def stopped_in_maintenance_without_fencing(suite):
+    with suite.laboratory(3, token=4000) as lab:
+        site = Site(lab)
+        site.cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:trial:Service",
+                          "location home app rule 100: #uname eq n2")
+        site.settled("app", "n2")
+
+        def leave():
+            lab.stop("n2")
+            wait_for(lambda: "n2: OFFLINE (maintenance)" in site.cluster.text("n1"), PATIENCE, "the departure of n2")
+            site.shell("n1", "crm resource refresh")
+            site.cluster.idle("n1")
+            expect(site.starts() == ["n2"], site.cluster.text("n1"))
+
+        with suite.step("a service that its node has left running is not started elsewhere, and is found again"):
+            site.shell("n1", "crm -w node maintenance n2")
+            leave()
+            expect_refused(site, ["crm node ready n2"], "started a second time")
+            lab.start("n2")
+            site.cluster.wait_online(*lab.names, seconds=PATIENCE)
+            expect(site.settled("app", "n2") and site.starts() == ["n2"], site.cluster.text("n1"))
+        with suite.step("once the node is confirmed to be off, the service is started elsewhere"):
+            leave()
+            lab.kill("n2")
+            site.shell("n1", "crm -F cluster start-without n2")
+            site.cluster.wait_running("app", "n1", "n3", asking="n1", seconds=PATIENCE)
+
+
 def remote(suite):
     with suite.laboratory(2, token=4000, remotes=1) as lab:
         site = Site(lab)
@@ -131,4 +159,4 @@ def leaving_remote(suite):
 
 
 if __name__ == "__main__":
-    main("kept-nodes", member, stopped_in_maintenance, remote, leaving_remote)
+    main("kept-nodes", member, stopped_in_maintenance, stopped_in_maintenance_without_fencing, remote, leaving_remote)
