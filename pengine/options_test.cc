@@ -108,6 +108,17 @@ TEST_F(RareOptions, AFailedConnectionWaitsForFencingAndThenForItsReconnectInterv
   EXPECT_TRUE(connects("50s", "910"));
 }
 
+TEST_F(RareOptions, ACloneWaitsForOnlyOneAttemptToReachARemoteNodeThatIsDown) {
+  resources_ = primitive("far", "", kRemote) + R"(<clone id="all">)" + primitive("a") + "</clone>";
+  membership_["far"] = R"(remote_node="true" node_fenced="910")";
+  EXPECT_THAT(nodes_of("a", "start"), testing::Contains("far"));
+  ran("far", "n1", "start", {.rc = 1});
+  attributes_["n1"] = {{"fail-count-far#start_0", "INFINITY"}};
+  EXPECT_THAT(nodes_of("far", "start"), testing::SizeIs(1));
+  EXPECT_THAT(nodes_of("a", "monitor"), testing::Not(testing::Contains("far")));
+  EXPECT_THAT(nodes_of("a", "start"), testing::Not(testing::Contains("far")));
+}
+
 TEST_F(RareOptions, WithoutQuorumARemoteNodeIsFencedOnlyOnRequest) {
   add_remote();
   ran("a", "far", "start");

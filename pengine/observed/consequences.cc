@@ -145,15 +145,14 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
 bool is_retried(const Configuration& config, const Observed& observed, NodeId node) {
   const ResourceId connection = config[node].connection;
   const NodeState& state = observed[node];
-  if (config[node].kind != Node::Kind::kRemote || !connection || state.online || !state.was_fenced ||
-      !state.active.empty())
+  if (config[node].kind != Node::Kind::kRemote || !connection || state.online ||
+      (config.policy.fencing.enabled && !state.was_fenced) || !state.active.empty())
     return false;
-  return config.settings(connection).failure_timeout.count() > 0 &&
-         std::ranges::any_of(observed.failures, [&](const Failure& failure) {
-           // A member that lacks the key has learnt nothing of the node.
-           return failure.resource == connection && failure.operation == "start" &&
-                  failure.exit_code != ocf::kNotInstalled;
-         });
+  return std::ranges::any_of(observed.failures, [&](const Failure& failure) {
+    // A member that lacks the key has learnt nothing of the node.
+    return failure.resource == connection && failure.operation == "start" &&
+           failure.exit_code != ocf::kNotInstalled;
+  });
 }
 
 void judge_absence(const Configuration& config, NodeId id, Observed& observed) {
