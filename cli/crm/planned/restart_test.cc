@@ -364,6 +364,17 @@ TEST_F(Restarts, ARollingRequestLapsesWhenItsRolloutFails) {
   EXPECT_FALSE(has_notes());
 }
 
+TEST_F(Restarts, TheCrashOfAnInstanceBeforeItsTurnHaltsNoRollingRequest) {
+  ask({{"shops"}, "", true});
+  EXPECT_EQ(wait(), restart_of("shop", "node1"));
+  crash("node3");
+  EXPECT_EQ(wait(1), restart_of("shop", "node3"));
+  EXPECT_THAT(health(), Not(HasSubstr("has halted")));
+  EXPECT_EQ(wait(31), restart_of("shop", "node2"));
+  wait(100);
+  EXPECT_FALSE(has_notes());
+}
+
 TEST_F(Restarts, APredictionFollowsARolloutToItsEnd) {
   deploy("2");
   settle();
