@@ -50,7 +50,7 @@ bool Redactor::is_secret(std::string_view name) const {
 }
 
 // The program tells what the options in its arguments mean. A patch has only the arguments, so the program is
-// remembered from an earlier tree. Empty for another element.
+// remembered from an earlier tree. If it is not known, it may be any. Empty for another element.
 std::string Redactor::program_before(pugi::xml_node pair) {
   if (attr(pair, "name") != "arguments") return {};
   std::string& program = programs_[std::string(attr(pair, "id"))];
@@ -58,7 +58,8 @@ std::string Redactor::program_before(pugi::xml_node pair) {
       attr(pair.parent().find_child_by_attribute("nvpair", "name", "command"), "value");
   const std::string_view name = command.substr(command.rfind('/') + 1);
   if (!name.empty() && inline_secrets(name, TextKind::kValue).empty()) program = std::string(name) + ' ';
-  return program;
+  const bool is_in_patch = name_of(pair.parent()).starts_with("change");
+  return program.empty() && is_in_patch ? "mysql ipmitool sshpass redis-cli " : program;
 }
 
 void Redactor::remember(std::string_view secret) {

@@ -229,6 +229,15 @@ TEST(Redaction, APatchLosesBothCopiesOfAValue) {
   EXPECT_THAT(cib::to_xml(patch->document_element()), Not(HasSubstr("abc")));
 }
 
+TEST(Redaction, TheArgumentsOfAnUnknownProgramLoseEveryKindOfPassword) {
+  const auto patch = cib::parse_xml(
+      R"(<diff><change><change-list><change-attr name="value" value="-a hunter1 ping"/></change-list>)"
+      R"(<change-result><nvpair id="x" name="arguments" value="-a hunter1 ping"/></change-result></change></diff>)");
+  Redactor().redact_tree(patch->document_element());
+  EXPECT_THAT(cib::to_xml(patch->document_element()),
+              testing::AllOf(Not(HasSubstr("hunter")), HasSubstr("ping")));
+}
+
 TEST_F(Levels, HelpFitsTheTerminal) {
   environment_["COLUMNS"] = "60";
   for (const char* topic : {"", "configure", "configure location", "report"}) {
