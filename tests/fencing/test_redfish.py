@@ -210,9 +210,11 @@ def logins(suite):
         with suite.step(f"a login that gets {code} {name} exits with {status}"), bench(basic=False) as b:
             b.answer(SESSIONS, *refusal(code, name)[:2])
             b.call("action=status", status, name, SYSTOLE_FENCE_TIME_MS="600000")
-    with suite.step("a BMC that offers no login has not refused the password"), bench(basic=False) as b:
+    with suite.step("a BMC without sessions refuses a password with Basic alone, but a wrong root says nothing"), bench() as b:
         b.answer(ROOT, 200, {"Systems": link(SYSTEMS)})
-        b.call("action=status", FAILED, "offers no login", SYSTOLE_FENCE_TIME_MS="600000")
+        b.call("action=status password=hunter2", LOGIN_REFUSED, "offers no login", SYSTOLE_FENCE_TIME_MS="600000")
+        b.answer(ROOT, 404, {})
+        b.call("action=status password=hunter2", FAILED, "404", SYSTOLE_FENCE_TIME_MS="600000")
     with suite.step("a fencing logs in three times, seconds apart, if Basic is refused and the login is busy"), bench() as b:
         times = []
 

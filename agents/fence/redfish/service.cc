@@ -154,6 +154,8 @@ Result<void> Service::find_login() {
     if (!root) return fail(root.error());
     if (root->may_pass()) return fail(Errc::kConflict, "logging in, {}. Check the BMC", refusal_text(*root));
     learn_sessions_path(parse_json(root->body));
+    // Without sessions, Basic authentication is the only way to log in.
+    login_refused_ = kept_.sessions_path.empty() && root->succeeded() && basic_refused_;
   }
   if (!kept_.sessions_path.empty()) return {};
   login_error_ = {Errc::kDenied, "the BMC offers no login. Check username, password and redfish_uri"};
