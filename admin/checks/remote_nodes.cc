@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -152,6 +153,20 @@ Notes try_new_remote_nodes(Workspace& workspace, const cib::Document& before, co
         {Note::Severity::kWarning, Note::Kind::kAgent, "",
          fmt::format("Only {} of the {} new remote nodes were tried", addresses.size(), names.size())});
   return notes;
+}
+
+Words silent_remote_nodes(const cli::Context& context, const cib::Document& document, const Words& names) {
+  if (!context.try_ports || names.empty()) return names;
+  Words tried, silent = names;
+  std::vector<cli::TcpPort> addresses;
+  for (const auto& [name, address] : remote_addresses(document, local_time(context.now()))) {
+    if (!std::ranges::contains(names, name) || addresses.size() == kMostTrialConnections) continue;
+    tried.push_back(name);
+    addresses.push_back(address);
+  }
+  for (const auto& [name, answer] : std::views::zip(tried, context.try_ports(addresses)))
+    if (answer) std::erase(silent, name);
+  return silent;
 }
 
 Notes new_port_collisions(const cib::Document& before, const cib::Document& after, LocalTime now) {

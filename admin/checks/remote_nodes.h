@@ -12,6 +12,9 @@ namespace systole::crm {
 // is contacted for a file or a shadow, nor for a change that the cluster would refuse to this user.
 Notes try_new_remote_nodes(Workspace& workspace, const cib::Document& before, const cib::Document& after);
 
+// Those of the remote nodes `names` whose daemon takes no connection from this host, or could not be tried.
+Words silent_remote_nodes(const cli::Context& context, const cib::Document& document, const Words& names);
+
 // The bundles whose control port may be taken on one of their hosts, unless that was so before. Pure.
 Notes new_port_collisions(const cib::Document& before, const cib::Document& after, LocalTime now);
 

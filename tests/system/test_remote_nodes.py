@@ -192,6 +192,15 @@ def out_of_reach(suite):
             lab.start("r1")
             site.shell("n1", "crm_resource -C -r r1; crm_resource --wait; crm -w node ready r1")
             expect(site.settled("app", "r1") and site.starts() == ["r1"], site.cluster.text("n1"))
+        with suite.step("a script cannot end the cluster's maintenance until that daemon is back"):
+            site.shell("n1", "crm -w maintenance on")
+            expect(lab.stop("r1") == 0, lab.log("r1"))
+            wait_for(lambda: "r1" not in site.cluster.view("n1").online, PATIENCE, "the end of the connection")
+            refused = site.cluster.crm("n1", "maintenance", "off", check=False)
+            expect(refused.returncode != 0 and "--may-fence" in refused.stderr, refused)
+            lab.start("r1")
+            wait_for(lambda: site.cluster.crm("n1", "maintenance", "off", check=False).returncode == 0, PATIENCE, "its end")
+            expect(site.settled("app", "r1") and not site.times_fenced("r1") and site.starts() == ["r1"], site.cluster.text("n1"))
         with suite.step("while it is lost and cannot be fenced, not even a refresh starts its service elsewhere"):
             site.cluster.load("n1", FENCING.format(nodes="n1 n2"))
             site.cluster.idle("n1")

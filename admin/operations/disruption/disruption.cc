@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "admin/checks/remote_nodes.h"
 #include "admin/findings/host/sick_nodes.h"
 #include "admin/findings/planned_work.h"
 #include "admin/findings/standby/standbys.h"
@@ -75,9 +76,14 @@ pengine::ClusterStatus status_with_fencing(const cib::Document& document, WallTi
 
 class DisruptionCheck {
  public:
-  DisruptionCheck(cli::Session& session, const cib::Document& live, const Disruption& disruption,
-                  cli::ClusterInfo info, WallTime now)
-      : session_(session), live_(live), disruption_(disruption), info_(std::move(info)), now_(now) {
+  DisruptionCheck(const cli::Context& context, cli::Session& session, const cib::Document& live,
+                  const Disruption& disruption, cli::ClusterInfo info)
+      : context_(context),
+        session_(session),
+        live_(live),
+        disruption_(disruption),
+        info_(std::move(info)),
+        now_(context.now()) {
     const std::set<std::string> members = pengine::living_nodes(live);
     for (const std::string& name : disruption.leaving) {
       const std::string& node = name.empty() ? info_.local_node : name;
@@ -195,7 +201,7 @@ class DisruptionCheck {
     }
   }
 
-  // The cluster does not connect during a maintenance, so it cannot know whether such a node is back.
+  // The cluster does not connect during a maintenance, so only a trial tells whether such a node is back.
   void check_absent_remotes() {
     const auto is_absent_remote = [](const pengine::NodeStatus& node) {
       return node.kind == pengine::NodeStatus::Kind::kRemote && !node.online;
@@ -207,13 +213,18 @@ class DisruptionCheck {
       const auto* found = cli::find_status(status.resources, connection);
       return found != nullptr && found->managed;
     };
+    Words names;
     for (const pengine::NodeStatus& node : before.nodes)
       if (is_absent_remote(node) && node.resources_running > 0 && after.properties.fencing &&
           !is_managed(before, node.name) && is_managed(after, node.name))
-        add(HarmGrade::kWrong, HarmKind::kUnclean, node.name,
-            node.name +
-                " has left services running and is not connected. It will be fenced unless its daemon runs "
-                "again");
+        names.push_back(node.name);
+    for (const std::string& name : silent_remote_nodes(context_, after_, names)) {
+      result_.abandoned.push_back(name);
+      add(HarmGrade::kWrong, HarmKind::kUnclean, name,
+          name +
+              " has left services running and is not connected. It will be fenced unless its daemon runs "
+              "again");
+    }
   }
 
   // Returns the finding's identity if the loss explains outages.
@@ -388,6 +399,7 @@ class DisruptionCheck {
     }
   }
 
+  const cli::Context& context_;
   cli::Session& session_;
   const cib::Document& live_;
   const Disruption& disruption_;
@@ -430,7 +442,7 @@ Assessment assess(Workspace& workspace, const cib::Document& live, const Disrupt
   if (!info && info.error().code == Errc::kUnavailable && !disruption.unattended)
     return {};  // The command itself will say so.
   if (!info) return {unknown_effect(info.error(), disruption).findings, {}, held_restart(live, disruption)};
-  return DisruptionCheck(session, live, disruption, std::move(*info), workspace.context().now()).run();
+  return DisruptionCheck(workspace.context(), session, live, disruption, std::move(*info)).run();
 }
 
 Assessment assess(Workspace& workspace, const Disruption& disruption) {
