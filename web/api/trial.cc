@@ -261,7 +261,8 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
   for (const cli::Finding& harm : harms_of(assessment_)) list.push_back(harm.sentence());
   if (auto loss = lost_access(sight_.whole(), last, {actor.identity.user, actor.identity.groups}))
     list.push_back(std::move(*loss));
-  if (copy.changed()) std::ranges::move(lost_protections(copy.base, copy.mine), std::back_inserter(list));
+  if (copy.changed())
+    std::ranges::move(lost_protections(copy.base, copy.mine, local_time(now_)), std::back_inserter(list));
   for (const cli::Finding& finding : assessment_.findings)
     if (finding.grade == cli::Finding::Grade::kNote) list.push_back(finding.sentence());
   if (const auto* fence = change_.order<crm::Fence>();

@@ -148,9 +148,12 @@ TEST_F(EditsTest, APreviewNamesEachProtectionThatEnds) {
   EXPECT_THAT(set("enable-acl", ""), HasSubstr("switches access control off"));
   EXPECT_THAT(set("no-quorum-policy", "ignore"), HasSubstr("without quorum"));
   EXPECT_EQ(set("no-quorum-policy", "freeze"), "[]");
+  crm("resource meta web set health-check tcp://127.0.0.1:9");
   Json edit = form("web");
   edit["operations"] = Json::array();
-  EXPECT_THAT(warnings(edit), HasSubstr("the last monitor of web"));
+  edit["meta"] = Json::object();
+  EXPECT_THAT(warnings(edit),
+              AllOf(HasSubstr("the last monitor of web"), HasSubstr("the health check of web")));
   EXPECT_THAT(
       warnings(
           {{"action", "colocation"}, {"id", "apart"}, {"resource", "web"}, {"with", "a"}, {"score", "-inf"}}),

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include "admin/edit/advised_monitors.h"
-#include "admin/edit/attribute_sets.h"
 #include "admin/edit/configuration.h"
-#include "admin/language/attributes.h"
 #include "admin/language/xml.h"
 #include "admin/session/session.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/rules/resolver.h"
 
 namespace systole::web {
 namespace {
@@ -42,28 +41,26 @@ constexpr Protection kProtections[] = {
      "failover"},
 };
 
-bool has_health_check(pugi::xml_node resource) {
-  return *crm::find_nvpair(crm::plain_set(resource, "meta_attributes"), "health-check")
-              .attribute("value")
-              .value() != 0;
-}
-
 }  // namespace
 
-std::vector<std::string> lost_protections(const cib::Document& before, const cib::Document& after) {
+std::vector<std::string> lost_protections(const cib::Document& before, const cib::Document& after,
+                                          LocalTime now) {
   std::vector<std::string> losses;
   for (const Protection& each : kProtections)
     if (each.holds(before) && !each.holds(after)) losses.emplace_back(each.loss);
   const crm::IdIndex earlier(before.section("configuration"));
+  cib::rules::Resolver old_rules(before.root(), now), new_rules(after.root(), now);
   for (const pugi::xml_node object : crm::Configuration(after.root()).objects()) {
     // The cluster checks a fencing device by itself.
     if (crm::name_of(object) != "primitive" || crm::attr(object, "class") == "stonith") continue;
     const pugi::xml_node old = earlier.resource(crm::object_id(object));
+    if (!old || crm::same_tree(old, object)) continue;
     if (crm::names_monitor(old) && !crm::names_monitor(object) && !object.attribute("template"))
       losses.push_back(
           fmt::format("This removes the last monitor of {}. The cluster then does not notice when it fails",
                       crm::object_id(object)));
-    if (has_health_check(old) && !has_health_check(object))
+    if (!old_rules.meta(old).get("health-check").empty() &&
+        new_rules.meta(object).get("health-check").empty())
       losses.push_back(
           fmt::format("This removes the health check of {}. The cluster then does not notice when it runs "
                       "and does not answer",
