@@ -171,7 +171,7 @@ def unready_standbys(suite: Suite) -> None:
         return [f"4 {node} struck unready-standby {name} /srv/file" for node in nodes]
 
     def health(grade: str = "", *nodes: str, name: str = WEB, kind: str = "not-ready") -> str:
-        found = [[grade, kind, name, f"{node} lacks /srv/file"] for node in nodes]
+        found = [[grade, kind, name, f"it has a standby that is not ready: on {node}, /srv/file is missing"] for node in nodes]
         return seen(views.FINDINGS, {"findings": [], "standbys": found})
 
     def ban(name: str) -> Constraint:
