@@ -14,8 +14,8 @@ void judge_absence(const Configuration& config, NodeId node, Observed& observed)
 // Fences a node that was lost while it shut down, unless every resource is known to be stopped there.
 void judge_departure(const Configuration& config, NodeId node, Observed& observed);
 
-// A remote node that is known to be down, and has just failed to answer an attempt that will be repeated
-// without end. Nothing waits for it: it is probed and given resources only once it is connected.
+// A remote node that is known to be down, and has just failed to answer an attempt to connect.
+// Nothing waits for the next attempt: it is probed and given resources only once it is connected.
 bool is_retried(const Configuration& config, const Observed& observed, NodeId node);
 
 // Maintenance of nodes, multiple-active=block, lost tickets and locks of nodes that shut down.
