@@ -151,10 +151,11 @@ std::string failure_remedy(const FailedOperation& f) {
     return fmt::format("Until a cleanup, {} is tried on {} only if it works on no other node.", f.resource,
                        f.node);
   if (f.bars == Bars::kNoNode || f.fix == FailedOperation::Fix::kNothing) return "";
-  const char* first = f.fix == FailedOperation::Fix::kParameters ? "Fix its parameters"
-                      : f.fix == FailedOperation::Fix::kInstallation
-                          ? "Install what it needs there"
-                          : "Give it the privileges it needs there";
+  // Many agents also call a program "not installed" whose configuration file is invalid.
+  const char* first = f.fix == FailedOperation::Fix::kParameters   ? "Fix its parameters"
+                      : f.fix == FailedOperation::Fix::kPrivileges ? "Give it the privileges it needs there"
+                      : f.exit_reason.empty()                      ? "Install what it needs there"
+                                                                   : "Correct the reported fault";
   return fmt::format("This exit code bars {} from {}. {} first: after a cleanup alone it fails again.",
                      f.resource, f.bars == Bars::kAllNodes ? "all nodes" : f.node, first);
 }

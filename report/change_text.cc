@@ -19,8 +19,8 @@ std::string cleanup_text(const Change& change) {
       return fmt::format("the parameters of {} are fixed and then its failures{} are cleaned up", change.id,
                          where);
     case Fix::kInstallation:
-      return fmt::format("what {} needs is installed{} and then its failures are cleaned up", change.id,
-                         where);
+      return fmt::format("what {} needs is installed or repaired{} and then its failures are cleaned up",
+                         change.id, where);
     case Fix::kPrivileges:
       return fmt::format("{} gets the privileges it needs{} and then its failures are cleaned up", change.id,
                          where);

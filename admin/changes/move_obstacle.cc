@@ -19,6 +19,19 @@ std::vector<std::string> objections_to(const pengine::Explanation& explanation,
   return report::placement_clauses(explanation, instance, node);
 }
 
+// What outweighs a move, or weighs as much: scores of INFINITY for the node where the resource stays.
+std::vector<std::string> holds_elsewhere(const pengine::Explanation& explanation) {
+  std::vector<std::string> clauses;
+  for (const pengine::InstanceExplanation& instance : explanation.instances)
+    for (const pengine::NodeExplanation& node : instance.nodes)
+      for (const pengine::Reason& reason : node.reasons)
+        if (const std::string clause = report::reason_text(reason);
+            node.here && reason.score >= pengine::kInfinity && !reason.promotion &&
+            !reason.id.starts_with('#') && !std::ranges::contains(clauses, clause))
+          clauses.push_back(clause);
+  return clauses;
+}
+
 bool is_to_be_stopped(const pengine::InstanceExplanation& instance) {
   return std::ranges::any_of(instance.nodes, [](const pengine::NodeExplanation& node) {
     return std::ranges::any_of(node.reasons, [](const pengine::Reason& reason) {
@@ -59,10 +72,16 @@ std::optional<std::string> move_obstacle(const cib::Document& moved, WallTime no
   const pengine::InstanceExplanation& first = explanation->instances.front();
   if (is_to_be_stopped(first))
     return fmt::format("{} will not run on {} while its target-role is Stopped", resource, node);
-  for (const pengine::NodeExplanation& target : first.nodes)
-    if (target.verdict.node == node)
-      return fmt::format("{} will not move to {}: {}", resource, node,
-                         fmt::join(objections_to(*explanation, first, target), "; "));
+  for (const pengine::NodeExplanation& target : first.nodes) {
+    if (target.verdict.node != node) continue;
+    const bool is_allowed =
+        target.verdict.state == pengine::NodeVerdict::State::kUsable && target.verdict.score >= 0;
+    if (const auto holds = holds_elsewhere(*explanation); is_allowed && !holds.empty())
+      return fmt::format("{} will not move to {}: it is held on {}, because {}", resource, node,
+                         first.placement.to, fmt::join(holds, "; "));
+    return fmt::format("{} will not move to {}: {}", resource, node,
+                       fmt::join(objections_to(*explanation, first, target), "; "));
+  }
   return std::nullopt;
 }
 

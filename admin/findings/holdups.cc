@@ -26,10 +26,13 @@ std::vector<Finding> holdup_findings(const cib::Document& document) {
     findings.push_back({Finding::Grade::kWrong, "plans", printable(pengine::holdup_cause(holdup)),
                         printable(pengine::holdup_remedy(holdup, report)), Finding::Kind::kWorkUndone,
                         holdup_name(holdup.kind)});
-  for (const RestartProgress& each : restart_progress(document))
+  for (const RestartProgress& each : restart_progress(document)) {
     findings.push_back({each.has_halted() ? Finding::Grade::kWrong : Finding::Grade::kNote, "restart",
                         each.text, each.has_halted() ? each.remedy : "crm status shows its progress",
                         Finding::Kind::kRestart, each.resource});
+    if (each.has_halted())
+      findings.back().fixes = {{Fix::Kind::kExplain, each.resource}, {Fix::Kind::kCleanup, each.resource}};
+  }
   return findings;
 }
 

@@ -202,19 +202,30 @@ OutageWords words_of(const pengine::Outage& outage, const pengine::Reasons& reas
   return obstacle_words(outage, reasons, by_node);
 }
 
+// Empty if the outage has another cause.
+FailuresByNode causing_failures(const pengine::Outage& outage, const pengine::Reasons& reasons) {
+  using enum pengine::Outage::State;
+  const bool by_failures =
+      !outage.of_primary && outage.node.empty() && !reasons.quorum.matters() &&
+      (outage.state == kImpossible || outage.state == kFailed) &&
+      std::ranges::count(reasons.failures, outage.id, &pengine::FailedOperation::resource) > 0;
+  return by_failures ? barring_failures(outage, reasons) : FailuresByNode();
+}
+
 }  // namespace
+
+std::string outage_cause(const pengine::Outage& outage, const pengine::Reasons& reasons, bool by_node) {
+  const FailuresByNode failures = causing_failures(outage, reasons);
+  return failures.empty() ? words_of(outage, reasons, by_node).cause
+                          : "it has failed on " + failures_text(failures);
+}
 
 Finding outage_finding(const pengine::Outage& outage, const pengine::Reasons& reasons, const char* what,
                        bool by_node) {
   using enum pengine::Outage::State;
   OutageWords words = words_of(outage, reasons, by_node);
   std::string text = fmt::format("{} {}: {}", outage.id, what, words.cause);
-  const bool by_failures =
-      !outage.of_primary && outage.node.empty() && !reasons.quorum.matters() &&
-      (outage.state == kImpossible || outage.state == kFailed) &&
-      std::ranges::count(reasons.failures, outage.id, &pengine::FailedOperation::resource) > 0;
-  if (const auto failures = by_failures ? barring_failures(outage, reasons) : FailuresByNode();
-      !failures.empty()) {
+  if (const auto failures = causing_failures(outage, reasons); !failures.empty()) {
     words = failure_words(failures_text(failures), outage.id);
     text = failed_everywhere_text(outage.id, failures, reasons.quorum.present);
   }

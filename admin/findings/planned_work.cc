@@ -7,6 +7,23 @@
 #include "report/status/roll_words.h"
 
 namespace systole::cli {
+namespace {
+
+std::string drill_text(const cib::drill::Hold& drill) {
+  if (!drill.report) return "a drill is under way that was begun on " + drill.node;
+  const std::string& victim = drill.report->node;
+  switch (drill.report->failure) {
+    case cib::drill::Failure::kKill:
+      return fmt::format("a drill is under way that kills {} on {}", drill.report->resource, victim);
+    case cib::drill::Failure::kFence:
+      return "a drill is under way that fences " + victim;
+    case cib::drill::Failure::kCut:
+      break;
+  }
+  return fmt::format("a drill is under way that cuts {} off", victim);
+}
+
+}  // namespace
 
 Findings planned_work_findings(const cib::Document& document, WallTime now) {
   Findings findings;
@@ -17,7 +34,7 @@ Findings planned_work_findings(const cib::Document& document, WallTime now) {
   if (const auto record = cib::roll::read(document); record && !record->halted.empty())
     findings.back().fixes = {{Fix::Kind::kResumeRoll}, {Fix::Kind::kAbandonRoll}};
   if (const auto drill = cib::drill::read(document); drill && drill->until > epoch_seconds(now))
-    findings.push_back({Finding::Grade::kNote, "drill", printable("a drill is under way on " + drill->node),
+    findings.push_back({Finding::Grade::kNote, "drill", printable(drill_text(*drill)),
                         "wait until it has ended", Finding::Kind::kDrill, drill->node});
   return findings;
 }

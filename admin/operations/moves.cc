@@ -8,6 +8,8 @@
 #include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/document/values.h"
+#include "cib/reading/resources.h"
+#include "cib/rules/resolver.h"
 #include "cib/tree/marks.h"
 #include "pengine/analysis/prediction/primary_moves.h"
 #include "report/format/output.h"
@@ -54,6 +56,21 @@ std::vector<pugi::xml_node> moves_of(const Configuration& configuration, const s
   std::erase_if(found, [&](pugi::xml_node constraint) {
     return !is_move_constraint(constraint) ||
            (!resource.empty() && moved_whole(configuration.find_resource(attr(constraint, "rsc"))) != whole);
+  });
+  return found;
+}
+
+// Those of its group and of the group's other members too, because all of them go to one node.
+std::vector<pugi::xml_node> moves_beside(const Change& change, const std::string& resource, WallTime now) {
+  const Configuration configuration = change.configuration();
+  const pugi::xml_node own = configuration.find_resource(resource), top = cib::top_resource(own);
+  if (name_of(top) != "group") return moves_of(configuration, resource);
+  const bool is_together = !cib::is_false(
+      cib::rules::Resolver(change.copy.mine.root(), local_time(now)).meta(top).get("collocated"));
+  std::vector<pugi::xml_node> found = moves_of(configuration, "");
+  std::erase_if(found, [&](pugi::xml_node constraint) {
+    const pugi::xml_node other = configuration.find_resource(attr(constraint, "rsc"));
+    return other != own && (!other || cib::top_resource(other) != top || (!is_together && own != top));
   });
   return found;
 }
@@ -132,10 +149,11 @@ Result<std::string> node_meant(const Change& change, const std::string& id, cons
   return only_place(pengine::cluster_status(change.copy.base, local_time(now)), id);
 }
 
-// Replaces the bans from that node, and the other moves for which `ends` holds.
-void replace_moves(const Ban& request, const std::string& id, const std::function<bool(pugi::xml_node)>& ends,
-                   WallTime now, Change& change, const PromotionScore* promotion = nullptr) {
-  for (const pugi::xml_node old : moves_of(change.configuration(), request.resource)) {
+// Of `earlier`, it replaces the bans from that node, and the other moves for which `ends` holds.
+void replace_moves(const Ban& request, const std::string& id, const std::vector<pugi::xml_node>& earlier,
+                   const std::function<bool(pugi::xml_node)>& ends, WallTime now, Change& change,
+                   const PromotionScore* promotion = nullptr) {
+  for (const pugi::xml_node old : earlier) {
     if (attr(old, "id") == id || (!ends(old) && (is_preference(old) || !concerns_node(old, request.node))))
       continue;
     change.tell(fmt::format("It replaces the constraint {}, which is deleted", attr(old, "id")));
@@ -236,7 +254,8 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   const std::string name = handover ? handover_id(place.resource, *node)
                            : away   ? ban_id(id, *node)
                                     : "cli-prefer-" + id;
-  replace_moves(place, name, ends, now, change, handover ? &handover->score : nullptr);
+  replace_moves(place, name, moves_beside(change, place.resource, now), ends, now, change,
+                handover ? &handover->score : nullptr);
   if (!request.may_stop) change.moved.push_back(object_id(whole));
   const auto drawing = pengine::primary_moves(change.copy.mine, local_time(now),
                                               [&](pugi::xml_node each) { return attr(each, "id") == name; });
@@ -276,7 +295,8 @@ Result<void> add(Workspace& workspace, const Ban& request, Change& change) {
     change.tell(fmt::format("Ban constraint created for {} to {}", request.resource, node));
     replace_moves(
         {request.resource, node, request.lifetime, request.promoted, request.marked},
-        ban_id(request.resource, node), [](pugi::xml_node) { return false; }, now, change);
+        ban_id(request.resource, node), moves_of(change.configuration(), request.resource),
+        [](pugi::xml_node) { return false; }, now, change);
   });
 }
 

@@ -132,6 +132,29 @@ TEST_F(ChangesTest, AMoveThatCannotWorkSaysWhy) {
   EXPECT_THAT(crm("resource move web node2"), HasSubstr("while its target-role is Stopped"));
 }
 
+TEST_F(ChangesTest, AMoveReplacesThoseOfItsGroupUnlessTheMembersRunApart) {
+  crm("configure\nprimitive ip Dummy\ngroup g ip web\n");
+  settle();
+  crm("resource move web node2 force\nresource ban ip node3");
+  crm("resource move g node3 force");
+  EXPECT_THAT(shown(), testing::AllOf(Not(HasSubstr("cli-prefer-web")), Not(HasSubstr("cli-ban-ip"))));
+  EXPECT_THAT(crm("resource move ip node2 force"), HasSubstr("It replaces the constraint cli-prefer-g"));
+  crm("resource meta g set collocated false");
+  EXPECT_THAT(crm("resource move web node3 force"), Not(HasSubstr("It replaces")));
+}
+
+TEST_F(ChangesTest, ACommandThatIsHinderedSaysByWhat) {
+  EXPECT_THAT(crm("resource start web\nresource unmanage web"), Not(HasSubstr("WARNING")));
+  for (const char* line : {"resource stop web", "resource ban web node1", "node standby node1"})
+    EXPECT_THAT(crm(line), HasSubstr("WARNING: web stays on node1, because it is not managed\n"));
+  crm("resource manage web");
+  settle();
+  EXPECT_THAT(crm("resource stop web"), Not(HasSubstr("WARNING")));
+  crm("configure property maintenance-mode=true");
+  EXPECT_THAT(crm("resource start web"),
+              HasSubstr("WARNING: web stays stopped, because the cluster is in maintenance mode\n"));
+}
+
 TEST_F(ChangesTest, AMoveOfAPromotedInstanceSaysWhyItIsNotPromotedThere) {
   crm("configure\nprimitive db Dummy\nclone dbs db meta promotable=true\n"
       "location lead dbs role=Promoted 5: node1\nlocation never dbs role=Promoted -inf: node3\n");

@@ -17,8 +17,8 @@ bool sees_only_part(Shell& shell, const cib::Document* live) {
          (!has_status(*live) || shell.cluster_info().value_or(cli::ClusterInfo()).partial_view);
 }
 
-bool keeps_data(Shell& shell, const Assessment& assessment) {
-  const cli::Finding* loss = assessment.first(cli::Finding::Kind::kReplication);
+bool keeps_data(Shell& shell, const Disruption& disruption, const Assessment& assessment) {
+  const cli::Finding* loss = needless_loss(disruption, assessment);
   return loss == nullptr || shell.options().may_lose_data ||
          shell.error(
              fmt::format("Nothing was changed, because {} would lose data. To go on all the same, run crm "
@@ -49,11 +49,7 @@ bool is_allowed(Shell& shell, const Disruption& disruption, const Assessment& as
           "Nothing is changed while {} is away. To go on all the same, run crm {} ...",
           cli::printable(join(assessment.abandoned, " and ")), fences ? "--may-fence" : "--may-run-twice"));
   }
-  // A fencing is an emergency, and a primary that hangs makes its replicas look broken.
-  const bool is_emergency = std::ranges::any_of(disruption.orders, [](const Order& order) {
-    return std::holds_alternative<Fence>(order) || std::holds_alternative<ConfirmOff>(order);
-  });
-  if (!is_emergency && !keeps_data(shell, assessment)) return false;
+  if (!keeps_data(shell, disruption, assessment)) return false;
   if (!assessment.refusal) return true;
   const std::string text = assessment.refusal->sentence();
   if (assessment.refusal->kind == cli::Finding::Kind::kPowerOn)
@@ -72,7 +68,7 @@ bool consents_on_nodes(Shell& shell, const Disruption& disruption, NodeConsent h
   context.choice = {.user = context.choice.user};
   Shell cluster(context);
   const Assessment assessment = warn_of(cluster, disruption);
-  if (!keeps_data(shell, assessment)) return false;
+  if (!keeps_data(shell, disruption, assessment)) return false;
   bool harms = assessment.has_harm();
   // This node's daemon knows neither of these if it is stopped or cut off.
   if (how.costs_quorum && !cli::has_finding(assessment.findings, cli::Finding::Kind::kNoQuorum, "")) {

@@ -5,6 +5,7 @@
 #include "admin/language/cursor.h"
 #include "admin/language/text.h"
 #include "admin/language/xml.h"
+#include "admin/operations/standstill.h"
 #include "admin/session/cib_server.h"
 #include "base/text.h"
 #include "cli/crm/arguments.h"
@@ -186,6 +187,7 @@ bool Shell::perform(const Operation& operation) {
   auto change = fresh_document().and_then(
       [&](cib::Document live) { return prepare(*this, std::move(live), operation); });
   if (change && known_failures_) forget_wanted(operation, change->configuration(), *known_failures_);
+  if (change) warn_of_standstills(*this, operation, *change);
   return change ? carry_out(*change) : error(change.error());
 }
 

@@ -218,7 +218,7 @@ TEST(RootCause, AFatalExitCodeBarsAllNodesUntilTheParametersAreFixed) {
 TEST(RootCause, AMissingProgramBarsOneNode) {
   const std::string text = explained(
       two_nodes(dummy("ip"), "", online("1", stopped("ip")) + online("2", failed_start("ip", 5))), "ip");
-  EXPECT_THAT(text, HasSubstr("This exit code bars ip from n2. Install what it needs there first"));
+  EXPECT_THAT(text, HasSubstr("This exit code bars ip from n2. Correct the reported fault first"));
   EXPECT_THAT(text, HasSubstr("is to run on n1"));
 }
 

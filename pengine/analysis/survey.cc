@@ -92,6 +92,7 @@ struct Outcome {
   Lost lost;
   std::vector<std::string> unfenced;
   bool node_effects = false;
+  Lost interrupted = {};
 };
 
 class Surveyor {
@@ -233,6 +234,10 @@ class Surveyor {
         out.lost.insert(was.id + " (promoted)");
       else if (!was.promoted.empty() && waiting.contains(was.id) && !waiting_.contains(was.id))
         out.lost.insert(was.id + " (writes)");
+      else if (was.promoted != is->second.promoted)
+        out.interrupted.insert(was.id + " (promoted)");
+      else if (was.nodes != is->second.nodes || s.touched.contains(was.id))
+        out.interrupted.insert(was.nodes.size() > 1 ? was.id + " (instance)" : was.id);
     }
     out.unfenced.assign(s.unfenced.begin(), s.unfenced.end());
     out.node_effects = s.node_effects;
@@ -276,8 +281,9 @@ class Surveyor {
       for (const Target* t : targets) layer.of[t->id] = fail_one(from, *t);
       return layer;
     }
-    std::map<std::string, Lost> lost = by_component(all.lost);
-    for (const Target* t : targets) layer.of[t->id] = {lost[t->component], all.unfenced, all.node_effects};
+    std::map<std::string, Lost> lost = by_component(all.lost), interrupted = by_component(all.interrupted);
+    for (const Target* t : targets)
+      layer.of[t->id] = {lost[t->component], all.unfenced, all.node_effects, interrupted[t->component]};
     return layer;
   }
 
@@ -307,7 +313,7 @@ class Surveyor {
   }
 
   void casualty(std::vector<Fault> faults, const Outcome& outcome, const std::vector<const Lost*>& known) {
-    Casualty c{std::move(faults), {}, outcome.unfenced};
+    Casualty c{std::move(faults), {}, outcome.unfenced, {std::from_range, outcome.interrupted}};
     for (const std::string& id : outcome.lost) {
       const bool old = std::any_of(known.begin(), known.end(), [&](const Lost* lost) {
         return lost->contains(id) || lost->contains(service_of(id));
@@ -315,6 +321,8 @@ class Surveyor {
       if (!old) c.lost.push_back(id);
     }
     if (!c.lost.empty() || (!c.unfenced.empty() && known.empty())) result_.casualties.push_back(std::move(c));
+    else if (known.empty())
+      result_.survived.push_back(std::move(c));
   }
 
   void singles() {

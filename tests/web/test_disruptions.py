@@ -3,13 +3,13 @@
 import os
 import pathlib
 import time
-import urllib.parse
 
 import flagged_agent
 from console_user import CLEANUP, inspect_page, visiting
 from lab.harness import expect, main, wait_for
 from lab.web_console.browser import ESCAPE, PATIENCE
 from lab.web_console.console_lab import refused
+from roll_record import set_roll, words
 
 SITES = [f"site{number}" for number in range(1, 5)]
 MARKUP = "<b>dpkg</b> has failed"
@@ -24,18 +24,6 @@ def picture(browser, name):
     """For the states that are too like others to be inspected in each run."""
     if "SYSTOLE_SCREENSHOTS" in os.environ:
         inspect_page(browser, name)
-
-
-def words(**fields):
-    return " ".join(f"{name.replace('_', '-')}={urllib.parse.quote(str(value), safe=',')}"
-                    for name, value in ({"format": 1, "id": "lab"} | fields).items())
-
-
-def set_roll(cluster, **fields):
-    """No node has a job, so nothing acts on this record."""
-    record = words(**{"nodes": "n3,n2,n1", "turn": 1, "since": int(time.time()), "limit": 3600, "runs_command": 1} | fields)
-    cluster.lab.exec("n1", "crm_attribute", "--set-name", "systole-roll", "--id", "systole-roll-progress", "--name",
-                     "systole-roll-progress", "--update", record, check=True)
 
 
 def show_a_roll(suite, user):
@@ -78,7 +66,7 @@ def show_a_roll(suite, user):
         expect("systole-roll" not in user.configuration(), user.configuration())
     with suite.step("a drill is at the top too"):
         cluster.lab.exec("n2", "attrd_updater", "-n", "systole-drill", "-U", str(int(time.time()) + 100), check=True)
-        browser.find(".banners [data-finding=drill]", "A drill is under way on n2")
+        browser.find(".banners [data-finding=drill]", "A drill is under way that was begun on n2")
         picture(browser, "drill")
         cluster.lab.exec("n2", "attrd_updater", "-n", "systole-drill", "-D", check=True)
         browser.gone("[data-finding=drill]")

@@ -51,8 +51,8 @@ def members(suite):
             judge.check(on("start", "db"), "Start pg", assumes="promotion score")
             warnings = judge.check(on("promote", "db"))["warnings"]
             expect(re.search("will have no primary.*promotion score", str(warnings)), warnings)
-            warnings = judge.check(on("promote", "db"))["warnings"]
-            expect("this changes nothing" in str(warnings), warnings)
+            reasons = judge.check(on("promote", "db"))["unaffected"]
+            expect(re.search("pg gets no primary.*promotion score", str(reasons)), reasons)
             flag(lab, "pg", "score").unlink()
             cluster.load("n1", "location lead db role=Promoted 100: n3")
             cluster.wait_running("app", "n3", seconds=PATIENCE)

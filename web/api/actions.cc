@@ -153,6 +153,18 @@ Result<Action> read_undo(ActionRequest& request) {
   return request.action(crm::Undo{version}, {"configure", "undo", version});
 }
 
+Action with_loss_of_data(Action action) {
+  action.may_lose_data = true;
+  action.command = [plain = std::move(action.command)](const cib::Document& before, const Json& difference) {
+    std::string command = plain(before, difference);
+    // Comments may come first.
+    if (const auto line = ("\n" + command).find("\ncrm "); line != std::string::npos)
+      command.insert(line + std::string_view("crm").size(), " --may-lose-data");
+    return command;
+  };
+  return action;
+}
+
 using ActionReader = Result<Action> (*)(ActionRequest&);
 constexpr std::pair<std::string_view, ActionReader> kActions[] = {
     {"start", [](ActionRequest& r) { return read_meta(r, "start", "target-role", "Started"); }},
@@ -203,9 +215,11 @@ constexpr std::pair<std::string_view, ActionReader> kActions[] = {
 Result<Action> read_action(const Json& request, const cib::Document& live, crm::Workspace& workspace) {
   ActionRequest reader(request, live, workspace);
   const std::string name = reader.members.text("action");
+  // Any action may lead to a promotion.
+  const bool may_lose_data = reader.members.flag("may_lose_data");
   std::vector<std::string_view> names;
   for (const auto& [known, read] : kActions) {
-    if (known == name) return read(reader);
+    if (known == name) return may_lose_data ? read(reader).transform(with_loss_of_data) : read(reader);
     names.push_back(known);
   }
   return fail(Errc::kInvalidArgument, "The member \"action\" must be one of {}", fmt::join(names, ", "));

@@ -17,6 +17,7 @@ struct Action {
   std::function<std::string(const cib::Document& before, const Json& difference)> command;
   crm::Scrutiny scrutiny = {};
   std::optional<crm::Operation> then = {};  // In the same commit.
+  bool may_lose_data = false;               // Even if a copy that does not replicate is promoted.
 
   template <typename Kind>
   const Kind* asks() const {

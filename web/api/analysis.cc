@@ -4,11 +4,12 @@
 #include <algorithm>
 
 #include "admin/edit/configuration.h"
-#include "admin/state/running.h"
+#include "admin/findings/standby/verdicts.h"
 #include "admin/state/votes.h"
 #include "base/text.h"
 #include "cib/reading/nodes.h"
 #include "cib/reading/resources.h"
+#include "cib/rules/properties.h"
 #include "pengine/analysis/survey.h"
 #include "report/explain_text.h"
 #include "report/explain_tree.h"
@@ -141,14 +142,18 @@ pengine::Survey shown_survey(const Sight& sight, LocalTime now) {
   const auto is_hidden = [&](const std::string& service) {
     return sight.hides(service.substr(0, service.find(' ')));
   };
-  for (pengine::Casualty& casualty : survey.casualties) {
+  std::vector<pengine::Casualty> all = std::exchange(survey.casualties, {});
+  all.append_range(std::exchange(survey.survived, {}));
+  for (pengine::Casualty& casualty : all) {
     std::erase_if(casualty.lost, is_hidden);
+    std::erase_if(casualty.interrupted, is_hidden);
     pengine::Fault& fault = casualty.faults.front();
     if (fault.kind != pengine::Fault::Kind::kNode && sight.hides(fault.name)) fault.name = Sight::kHidden;
+    if (!casualty.lost.empty() || !casualty.unfenced.empty())
+      survey.casualties.push_back(std::move(casualty));
+    else if (fault.name != Sight::kHidden)
+      survey.survived.push_back(std::move(casualty));
   }
-  std::erase_if(survey.casualties, [](const pengine::Casualty& casualty) {
-    return casualty.lost.empty() && casualty.unfenced.empty();
-  });
   std::erase_if(survey.never_run, is_hidden);
   std::erase_if(survey.assumptions, [&](const std::string& text) { return sight.is_revealing(text); });
   return survey;
@@ -191,6 +196,31 @@ Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& r
   if (sight.restricted()) explained->slow.clear();
   hide_reasons(sight, *explained);
   return explanation_json(*explained);
+}
+
+Result<Json> standbys(cli::Session& cluster, const Sight& sight, LocalTime now, const std::string& resource) {
+  constexpr Seconds kPatience{3};
+  const crm::Configuration readable(sight.readable().root());
+  const pugi::xml_node definition = readable.find_resource(resource);
+  if (!definition) return fail(Errc::kNotFound, "{}", readable.missing("resource", resource));
+  const auto nothing = [](const std::string& why) {
+    return Json{{"standbys", Json::array()}, {"note", why}};
+  };
+  if (sight.restricted()) return nothing("Only a user who may read the whole CIB is told this");
+  if (!cib::ClusterProperties(sight.whole().root(), now).flag("examine-standbys"))
+    return nothing("The examination is switched off by the property examine-standbys");
+  std::set<std::string> chosen;
+  for (const pugi::xml_node each : cib::primitives_in(definition)) chosen.insert(crm::object_id(each));
+  const auto fresh = cli::examine(cluster, {}, kPatience);
+  auto verdicts = cli::standby_verdicts(sight.whole(), now, chosen,
+                                        fresh.value_or(cli::Examination{sight.info().memory, {}}));
+  Mask mask(sight.whole());
+  for (cli::StandbyVerdict& verdict : verdicts)
+    for (pengine::Drift& drift : verdict.drifts)
+      for (std::string* text : {&drift.object, &drift.problem, &drift.remedy}) *text = mask.text(*text);
+  return Json{
+      {"standbys", Json(cli::standbys_json(verdicts))},
+      {"note", fresh ? "" : "These are the results of an earlier examination: " + fresh.error().message}};
 }
 
 Result<Json> past_decision(crm::PastInput input, const std::string& resource) {
@@ -251,20 +281,19 @@ Result<Json> scenario(const Sight& sight, LocalTime now, const std::vector<std::
 
 Json single_failures(const Sight& sight, LocalTime now) {
   const pengine::Survey survey = shown_survey(sight, now);
-  Json casualties = Json::array(), harmless = Json::array();
-  for (const pengine::Casualty& casualty : survey.casualties) {
+  const auto case_json = [](const pengine::Casualty& casualty) {
     Json row = fault_json(casualty.faults.front());
-    row["lost"] = casualty.lost;
-    row["unfenced"] = casualty.unfenced;
-    casualties.push_back(std::move(row));
+    row["interrupted"] = casualty.interrupted;
+    return row;
+  };
+  Json casualties = Json::array(), harmless = Json::array(), harmless_resources = Json::array();
+  for (const pengine::Casualty& casualty : survey.casualties) {
+    casualties.push_back(case_json(casualty));
+    casualties.back().update({{"lost", casualty.lost}, {"unfenced", casualty.unfenced}});
   }
-  for (const pengine::NodeStatus& node : crm::node_states(sight.whole())) {
-    const pengine::Fault fault{pengine::Fault::Kind::kNode, node.name};
-    const auto is_case = [&](const pengine::Casualty& casualty) { return casualty.faults.front() == fault; };
-    const bool tried = node.reachable && node.kind != pengine::NodeStatus::Kind::kGuest;
-    if (tried && sight.sees_states() && std::ranges::none_of(survey.casualties, is_case))
-      harmless.push_back(fault_json(fault));
-  }
+  for (const pengine::Casualty& each : survey.survived)
+    (each.faults.front().kind == pengine::Fault::Kind::kNode ? harmless : harmless_resources)
+        .push_back(case_json(each));
   return {{"nodes", survey.nodes},
           {"resources", survey.resources},
           {"devices", survey.devices},
@@ -272,6 +301,7 @@ Json single_failures(const Sight& sight, LocalTime now) {
           {"not_running", survey.never_run},
           {"casualties", casualties},
           {"harmless", harmless},
+          {"harmless_resources", harmless_resources},
           {"predicted", sight.sees_states()},
           {"assumptions", survey.assumptions},
           {"running", services_at_stake(sight, now, survey)}};

@@ -142,7 +142,7 @@ TEST_F(OutageTest, TheStopOfAnUnmanagedResourceSaysWhyNothingHappens) {
   const Json stop{{"action", "stop"}, {"resource", "web"}};
   EXPECT_EQ(warnings(stop), "[]");
   crm("resource unmanage web");
-  EXPECT_THAT(warnings(stop), HasSubstr("web or a part of it is not managed"));
+  EXPECT_THAT(warnings(stop), HasSubstr("web stays on node1, because it is not managed"));
 }
 
 TEST_F(OutageTest, ARestartBesideAnUnfencedNodeIsRefusedEverywhere) {

@@ -354,7 +354,7 @@ Json overview(const cli::Context& context, cli::Session* cluster, const Overview
   for (Json& node : json["nodes"])
     if (const auto guest = guests.find(node["name"].get<std::string>()); guest != guests.end())
       node.update(guest->second);
-  json["resources"] = resource_rows(status, masked, findings);
+  json["resources"] = resource_rows(status, masked, cib::restarts::read(sight.readable()), findings);
   add_unknown_states(sight, json);
   json["replication"] = replication_json(visible_databases(sight, local_time(now)), mask);
   json["server_replication"] = server_replication_json(sight.info().memory, mask);

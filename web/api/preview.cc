@@ -175,6 +175,7 @@ Result<Json> preview(const Actor& actor, const Json& request) {
               {"transition", transition_json(steps)},
               {"predicted", trial->predictable()},
               {"assumptions", trial->assumptions(steps)},
+              {"unaffected", trial->unaffected()},
               {"difference", trial->difference()},
               {"warnings", trial->warnings(actor)},
               {"notes", fences ? crm::Words{} : trial->notes()},

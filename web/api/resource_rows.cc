@@ -79,6 +79,9 @@ class RowConditions {
   }
 
   std::string_view of(const ResourceRow& row) const {
+    // It may well be running, as on the other side of a split.
+    const auto is_lost = [](const auto& place) { return place.second == "unclean"; };
+    if (!row.on.empty() && std::ranges::all_of(row.on, is_lost)) return "unknown";
     std::string_view worst;
     for (const ResourceRow* member : row.members) {
       const std::string_view own = of(*member);
@@ -106,12 +109,21 @@ class RowConditions {
 
 class RowBuilder {
  public:
-  explicit RowBuilder(const cib::Document& masked) : ids_(masked.section("configuration")) {
+  RowBuilder(const cib::Document& masked, const cib::restarts::Notes& restarts)
+      : ids_(masked.section("configuration")) {
     for (const pugi::xml_node location : masked.section("constraints").children("rsc_location")) {
       const std::string_view id = crm::attr(location, "id");
       if (id.starts_with("cli-prefer-") || id.starts_with("cli-ban-") || id.starts_with("cli-standby-"))
         moved_.emplace(crm::attr(location, "rsc"));
     }
+    using enum cib::restarts::Rollout::State;
+    for (const cib::restarts::Request& request : restarts.requests)
+      if (!request.rolling)
+        restarts_[request.subject] = restarts_[cib::configured_id(request.instance)] = "asked";
+    for (const cib::restarts::Rollout& rollout : restarts.rollouts)
+      restarts_[rollout.clone] = rollout.state == kHalted   ? "halted"
+                                 : rollout.state == kPaused ? "paused"
+                                                            : "rolling";
   }
 
   // `containers`: the rows around it, outermost first.
@@ -183,11 +195,14 @@ class RowBuilder {
                                         {"orphaned", !definition},
                                         {"moved", moved_.contains(row.id)}})
       if (applies) json[name] = true;
+    if (const auto restart = restarts_.find(row.id); restart != restarts_.end())
+      json["restart"] = restart->second;
     return json;
   }
 
   crm::IdIndex ids_;
   std::set<std::string> moved_;
+  std::map<std::string, const char*> restarts_;
   std::deque<ResourceRow> rows_;
   std::unordered_map<std::string, ResourceRow*> by_id_;
 };
@@ -195,8 +210,8 @@ class RowBuilder {
 }  // namespace
 
 Json resource_rows(const pengine::ClusterStatus& status, const cib::Document& masked,
-                   const cli::Findings& findings) {
-  RowBuilder builder(masked);
+                   const cib::restarts::Notes& restarts, const cli::Findings& findings) {
+  RowBuilder builder(masked, restarts);
   for (const ResourceStatus& resource : status.resources) builder.add(resource);
   return builder.rows(RowConditions(status, findings));
 }

@@ -1,6 +1,7 @@
 #include "web/api/routes.h"
 
 #include "admin/findings/health.h"
+#include "admin/findings/standby/examination.h"
 #include "base/text.h"
 #include "web/api/agents.h"
 #include "web/api/analysis.h"
@@ -96,6 +97,14 @@ class Api {
     });
   }
 
+  Result<Json> get_standbys(const Request& request, cli::Session& cluster) {
+    const auto id = required_parameter(request, "resource");
+    if (!id) return fail(id.error());
+    return sight(request, cluster).and_then([&](const Sight& seen) {
+      return standbys(cluster, seen, local_time(context_.now()), *id);
+    });
+  }
+
   Result<Json> get_constraints(const Request& request, cli::Session& cluster) {
     const auto id = required_parameter(request, "resource");
     if (!id) return fail(id.error());
@@ -109,6 +118,7 @@ class Api {
 
   // Only the ring tells which nodes get a quorum device's vote.
   Result<Json> get_whatif(const Request& request, cli::Session& cluster) {
+    cli::refresh_examination(cluster);
     return sight(request, cluster, true).transform([&](const Sight& seen) {
       return single_failures(seen, local_time(context_.now()));
     });
@@ -122,6 +132,7 @@ class Api {
       return fail(Errc::kInvalidArgument,
                   "The query parameter \"events\" must have 1 to {} events, separated by semicolons",
                   kMostEvents);
+    cli::refresh_examination(cluster);
     return sight(request, cluster, true).and_then([&](const Sight& seen) {
       return scenario(seen, local_time(context_.now()), events);
     });
@@ -201,6 +212,7 @@ void add_api_routes(RouteTable& routes, const Paths& paths, const Connect& conne
   add("GET", "lvs", &Api::get_lvs);
   add("GET", "resource", &Api::get_resource, {"id"});
   add("GET", "explanation", &Api::get_explanation, {"resource", "node"});
+  add("GET", "standbys", &Api::get_standbys, {"resource"});
   add("GET", "constraints", &Api::get_constraints, {"resource", "depth"});
   add("GET", "whatif", &Api::get_whatif);
   add("GET", "scenario", &Api::get_scenario, {"events"});

@@ -65,7 +65,6 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
   (void)mask_.masked(copy.mine);
   const auto* rest = change_.order<crm::AfterStop>();
   const bool deletes = rest != nullptr;
-  if (const auto* meta = action.asks<crm::SetMeta>()) warn_if_in_vain(*meta);
   const cib::Document last = copy.mine.clone();
   if (rest != nullptr)
     if (auto applied = rest->apply(crm::Configuration(last.root())); !applied) return applied;
@@ -87,6 +86,11 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
     SecretNames declared = workspace.private_parameters(copy.base.section("resources"));
     declared.merge(workspace.private_parameters(copy.mine.section("resources")));
     difference_ = masked_difference(copy.base, last, declared);
+    // A roll's record is no text for people. The banner and the warnings say what it means.
+    if (!std::holds_alternative<crm::Operation>(action.operation))
+      std::erase_if(difference_.get_ref<Json::array_t&>(), [](const Json& each) {
+        return each["object"] == fmt::format("property:{}", cib::roll::kSet);
+      });
   }
   return whole_with(copy.mine).transform(
       [&](cib::Document whole) { foresee(workspace, action, std::move(whole)); });
@@ -96,31 +100,21 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
 void Trial::foresee(crm::Workspace& workspace, const Action& action, cib::Document whole) {
   crm::Disruption disruption = crm::Disruption::of(change_);
   disruption.changed = &whole;
-  assessment_ = visible_part(crm::assess(workspace, sight_.whole(), disruption), sight_, mask_);
+  crm::Assessment found = crm::assess(workspace, sight_.whole(), disruption);
+  if (const cli::Finding* loss = crm::needless_loss(disruption, found);
+      loss != nullptr && !action.may_lose_data && !found.refusal) {
+    found.refusal = *loss;
+    found.findings.erase(found.findings.begin() + (loss - found.findings.data()));
+  }
+  assessment_ = visible_part(std::move(found), sight_, mask_);
+  concern_ = crm::concern_of(std::get_if<crm::Operation>(&action.operation), change_);
+  for (const cli::Finding& harm : harms_of(assessment_)) concern_.explained.push_back(harm.object);
   crm::Expectation expected = crm::expect_orders(std::move(whole), change_.orders, sight_.info(), now_);
   after_ = std::move(expected.document);
   assumptions_ = std::move(expected.assumptions);
   if (ends_maintenance(action))
     assumptions_.emplace_back(
         "This assumes that the monitors find the resources as they were before the maintenance.");
-}
-
-void Trial::warn_if_in_vain(const crm::SetMeta& request) {
-  if (request.name != "target-role" || !predictable()) return;
-  // The assessment tells why a new target-role leads to no primary, but not if nothing changes.
-  if (request.value == "Promoted" && !change_.copy.changed())
-    change_.notes.push_back(
-        {crm::Note::Severity::kWarning, crm::Note::Kind::kDefinition, "",
-         fmt::format(
-             "The target-role of {} is Promoted already, so this changes nothing. If there is no primary, "
-             "the resource's explanation says why",
-             crm::join(request.resources, ", "))});
-  const auto status = sight_.shown(pengine::cluster_status(sight_.whole(), local_time(now_)));
-  for (const std::string& id : request.resources)
-    if (const auto why = crm::why_left_alone(status, id))
-      change_.notes.push_back(
-          {crm::Note::Severity::kWarning, crm::Note::Kind::kDefinition, id,
-           fmt::format("{} or a part of it {}. That part is neither started nor stopped", id, *why)});
 }
 
 // The daemon names the XML element that it refuses, which a user of the console has never seen.
@@ -221,6 +215,16 @@ std::vector<std::string> Trial::assumptions(const std::vector<crm::ForecastStep>
   return list;
 }
 
+std::vector<std::string> Trial::standstills(bool hindering) {
+  if (!standstills_)
+    standstills_ = predictable() ? crm::standstills(concern_, sight_.whole(), after_, now_)
+                                 : std::vector<crm::Standstill>();
+  std::vector<std::string> list;
+  for (const crm::Standstill& each : *standstills_)
+    if (each.hinders == hindering && !sight_.is_revealing(each.text)) list.push_back(mask_.text(each.text));
+  return list;
+}
+
 std::optional<cib::fencing::Obstacles> Trial::fencing_obstacles() const {
   const auto* fence = change_.order<crm::Fence>();
   if (fence == nullptr || !predictable()) return std::nullopt;
@@ -269,6 +273,7 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
       fence != nullptr && fence->node == sight_.info().local_node)
     list.push_back(fmt::format("This console runs on {}, so the connection to it will be lost", fence->node));
   std::ranges::move(lines(all, kWarning), std::back_inserter(list));
+  list.append_range(standstills(true));
   if (!sight_.info().quorate && copy.changed())
     list.emplace_back("This partition has no quorum. The change may be superseded when the cluster merges");
   if (!sight_.sees_states())

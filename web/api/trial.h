@@ -4,6 +4,7 @@
 #include "admin/changes/forecast.h"
 #include "admin/operations/disruption/disruption.h"
 #include "admin/operations/disruption/expectation.h"
+#include "admin/operations/standstill.h"
 #include "cib/fencing/levels.h"
 #include "web/api/actions.h"
 #include "web/api/mask.h"
@@ -37,6 +38,8 @@ class Trial {
   // What `steps` rest on, because only agents and nodes can tell.
   std::vector<std::string> assumptions(const std::vector<crm::ForecastStep>& steps) const;
   std::vector<std::string> warnings(const Actor& actor);  // The harms come first.
+  // Why what the action is about gets no step. An obstacle is among the warnings instead.
+  std::vector<std::string> unaffected() { return standstills(false); }
   std::vector<std::string> notes() { return lines(change_.notes, crm::Note::Severity::kInfo); }
   Error refusal(const Error& error);  // For what the cluster has objected to.
 
@@ -50,7 +53,7 @@ class Trial {
 
   Result<void> check(crm::Workspace& workspace, const Action& action);
   void foresee(crm::Workspace& workspace, const Action& action, cib::Document whole);
-  void warn_if_in_vain(const crm::SetMeta& request);
+  std::vector<std::string> standstills(bool hindering);
   Result<crm::Notes> check_access(cli::Session& cluster, const cib::Document& changed) const;
   Result<cib::Document> whole_with(const cib::Document& changed) const;
   std::vector<crm::ForecastStep> all_steps() const;
@@ -64,6 +67,8 @@ class Trial {
   Mask mask_;
   cib::Document after_ = cib::Document::empty();  // The whole CIB with the change and its orders.
   crm::Assessment assessment_;
+  crm::Concern concern_;
+  std::optional<std::vector<crm::Standstill>> standstills_;  // Only a preview needs them.
   std::vector<std::string> assumptions_;
   Json difference_ = Json::array();
   std::string request_, command_;

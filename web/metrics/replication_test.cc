@@ -1,5 +1,6 @@
 // A replicated database in the overview and in the metrics.
 #include "admin/testing/made_up_database.h"
+#include "web/metrics/replication_metrics.h"
 #include "web/metrics/routes.h"
 #include "web/testing/api_test_support.h"
 
@@ -36,6 +37,18 @@ class ReplicationShown : public ApiTest {
     return routes_.find("GET", request.path)->handler(request, *cluster_.session(user_)).body;
   }
 };
+
+TEST(ServerCopyMetrics, ALagIsGivenOnlyInTheUnitThatTheServerTells) {
+  using enum pengine::ServerCopy::State;
+  Exposition out;
+  collect_server_copies(
+      out, {.copies = {{.resource = "maria", .node = "n2", .state = kReplicating, .lag_seconds = 7},
+                       {.resource = "maria", .node = "n3", .state = kBroken}}});
+  const std::string text = out.text();
+  EXPECT_TRUE(text.contains("systole_server_copy_lag_seconds{node=\"n2\",resource=\"maria\"} 7\n")) << text;
+  EXPECT_TRUE(text.contains("_info{node=\"n3\",resource=\"maria\",state=\"not-replicating\"} 1\n")) << text;
+  EXPECT_FALSE(text.contains("_lag_seconds{node=\"n3\"") || text.contains("_lag_bytes")) << text;
+}
 
 TEST_F(ReplicationShown, InTheOverviewAndTheMetrics) {
   const Json database = get("overview")["replication"].at(0);

@@ -300,12 +300,16 @@ class DisruptionCheck {
               ? ""
               : "if its fencing fails because it has no power, confirm that it is off");
     }
-    for (const Fence& fence : orders_of<Fence>(disruption_))
-      if (const auto obstacles = pengine::FencingPaths(live_, local_time(now_))
-                                     .obstacles(fence.node, pengine::living_nodes(live_)))
+    for (const Fence& fence : orders_of<Fence>(disruption_)) {
+      const pengine::FencingPaths paths(live_, local_time(now_));
+      if (const auto obstacles = paths.obstacles(fence.node, pengine::living_nodes(live_)))
         add(HarmGrade::kNote, HarmKind::kUnfenceable, fence.node,
             fmt::format("No fencing device is known to be able to fence {}: {}", fence.node,
                         cib::fencing::cause_text(*obstacles)));
+      else if (const std::string why = paths.expected_failure(fence.node); !why.empty())
+        add(HarmGrade::kNote, HarmKind::kDeviceFailed, fence.node,
+            fmt::format("The fencing of {} is expected to fail: {}", fence.node, why));
+    }
   }
 
   // With its last member, the cluster forgets that the absent nodes have left in order.
@@ -424,6 +428,13 @@ const cli::Finding* Assessment::first(cli::Finding::Kind kind) const {
     return each.grade == HarmGrade::kWrong && each.kind == kind;
   });
   return found == findings.end() ? nullptr : &*found;
+}
+
+const cli::Finding* needless_loss(const Disruption& disruption, const Assessment& assessment) {
+  // A fencing is an emergency, and a primary that hangs makes its replicas look broken.
+  const bool is_emergency =
+      !orders_of<Fence>(disruption).empty() || !orders_of<ConfirmOff>(disruption).empty();
+  return is_emergency ? nullptr : assessment.first(HarmKind::kReplication);
 }
 
 std::optional<cli::Finding> held_restart(const cib::Document& live, const Disruption& disruption) {

@@ -246,11 +246,13 @@ class Comparison {
       const bool asks = outage.of_primary && is.active && !is.promoted && is.target_role != was.target_role;
       if (!is.wanted || outage.state == pengine::Outage::State::kIgnored || (!loses && !asks)) continue;
       outage.excused = outage.state == pengine::Outage::State::kOnPurpose;
-      effects_.outages.push_back(outage_finding(outage, review.reasons, what_happens(outage.of_primary),
-                                                effects_.outages.size() < kMostDetailedOutages));
-      if (const std::string why = predicted_failures(outage, review.reasons, tried); !why.empty())
-        effects_.outages.back().text =
-            printable(fmt::format("{} {}: {}", outage.id, what_happens(outage.of_primary), why));
+      const bool by_node = effects_.outages.size() < kMostDetailedOutages;
+      std::string why = predicted_failures(outage, review.reasons, tried);
+      if (why.empty()) why = outage_cause(outage, review.reasons, by_node);
+      // The finding's own text may say that the service is down already.
+      effects_.outages.push_back(outage_finding(outage, review.reasons, "", by_node));
+      effects_.outages.back().text =
+          printable(fmt::format("{} {}: {}", outage.id, what_happens(outage.of_primary), why));
     }
   }
 

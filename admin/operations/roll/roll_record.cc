@@ -1,6 +1,11 @@
 #include "admin/operations/roll/roll_record.h"
 
+#include <fmt/ranges.h>
+
+#include <ranges>
+
 #include "admin/changes/patch.h"
+#include "admin/findings/readiness.h"
 #include "admin/operations/values.h"
 #include "cib/document/values.h"
 #include "cib/reading/nodes.h"
@@ -69,6 +74,38 @@ Result<void> put_end(const std::optional<Record>& last, LocalTime now, Change& c
   return put_standby(last->node(), "on", now, change);
 }
 
+// What the nodes' workers will object to. Only they know what the roll was told to accept.
+void warn_of_objections(Workspace& workspace, Change& change) {
+  constexpr std::size_t kMostTold = 5;
+  if (!workspace.live()) return;
+  cli::Session& session = **workspace.session();
+  const auto info = session.info(true);
+  if (!info || info->partial_view) return;
+  const cib::Document& document = change.copy.mine;
+  cli::Findings objections =
+      cli::objections_of(cli::gather_health(workspace.context(), session, *info, document,
+                                            {.host = false, .shared = false, .most_work = 0}),
+                         document, local_time(workspace.context().now()));
+  std::erase_if(objections, [](const cli::Finding& each) {
+    return each.kind == cli::Finding::Kind::kRoll || cli::passes_by_itself(each);
+  });
+  for (const cli::Finding& each : objections | std::views::take(kMostTold))
+    change.notes.push_back({.severity = Note::Severity::kWarning,
+                            .text = "The roll will halt again while this lasts, unless it was begun with an "
+                                    "option that accepts it: " +
+                                    each.sentence()});
+}
+
+void warn_of_kept_updates(const Record& record, Change& change) {
+  const std::vector<std::string> updated(
+      std::from_range, record.nodes | std::views::take(record.turn + (record.phase >= Phase::kAway ? 1 : 0)));
+  if (!record.runs_command || updated.empty()) return;
+  change.notes.push_back(
+      {.severity = Note::Severity::kWarning,
+       .text = cli::printable(fmt::format("Nothing is taken back: what the command has changed on {} stays",
+                                          fmt::join(updated, ", ")))});
+}
+
 }  // namespace
 
 Result<void> commit_roll(Workspace& workspace, Change& change) {
@@ -124,12 +161,15 @@ Result<void> add(Workspace& workspace, const Resume& /*request*/, Change& change
   if (!record) return fail(Errc::kNotFound, "there is no roll that could be resumed");
   change.copy.remark = kRemark;
   put_record(resumed(*record, static_cast<std::uint64_t>(epoch_seconds(workspace.context().now()))), change);
+  if (!record->halted.empty()) warn_of_objections(workspace, change);
   return {};
 }
 
 Result<void> add(Workspace& workspace, const Abandon& /*request*/, Change& change) {
   if (!cib::roll::property(change.copy.mine)) return fail(Errc::kNotFound, "no roll is under way");
-  return put_end(cib::roll::read(change.copy.mine), local_time(workspace.context().now()), change);
+  const auto record = cib::roll::read(change.copy.mine);
+  if (record) warn_of_kept_updates(*record, change);
+  return put_end(record, local_time(workspace.context().now()), change);
 }
 
 bool is_author(const cib::Author& author) { return author.client.ends_with(kRemark); }

@@ -5,6 +5,7 @@
 
 #include "admin/edit/agents.h"
 #include "admin/language/xml.h"
+#include "admin/operations/standstill.h"
 #include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
@@ -44,8 +45,11 @@ bool move_or_ban(Shell& shell, const Invocation& call, bool ban) {
   auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   auto change = parse_move(call.args, Configuration(document->root()), ban).and_then([&](const Move& move) {
-    return prepare(shell, std::move(*document),
-                   ban ? Operation(Ban{move.resource, move.node, move.lifetime}) : Operation(move));
+    const Operation operation =
+        ban ? Operation(Ban{move.resource, move.node, move.lifetime}) : Operation(move);
+    auto prepared = prepare(shell, std::move(*document), operation);
+    if (prepared) warn_of_standstills(shell, operation, *prepared);
+    return prepared;
   });
   return change ? shell.carry_out(*change) && shell.settle() : shell.error(change.error());
 }

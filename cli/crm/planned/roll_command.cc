@@ -266,8 +266,10 @@ bool resume_roll(Shell& shell, const PlannedArguments& arguments) {
   const auto record = amends ? amend_roll(shell, arguments).transform([](roll::Record next) {
     return std::optional(std::move(next));
   })
-                             : commit_request<roll::Resume>(shell).transform(
-                                   [](const Change& change) { return cib::roll::read(change.copy.mine); });
+                             : commit_request<roll::Resume>(shell).transform([&](const Change& change) {
+                                 shell.report(change.notes);
+                                 return cib::roll::read(change.copy.mine);
+                               });
   return record ? parsed.has("no-wait") || follow_roll(shell, *record) : shell.error(record.error());
 }
 

@@ -18,6 +18,8 @@ std::string without_hidden_cause(const cli::Finding& harm, const std::string& su
       return subject + " may be down after this change";
     case Kind::kStartHeld:
       return subject + " would stop and could not start again, for a reason that your ACLs hide";
+    case Kind::kReplication:
+      return subject + " would lose data, because a copy that does not replicate would be promoted";
     case Kind::kNoQuorum:
       return "the nodes that stay would lose quorum";
     case Kind::kPowerOn:

@@ -46,6 +46,11 @@ export function deleteObject(object: string): MenuItem {
   return item("Delete", `Delete ${object}`, { action: "delete", object });
 }
 
+/** `node` runs an instance of the clone, or is a replica of the bundle. */
+export function makePrimary(resource: string, node: string): MenuItem {
+  return item("Make primary", `Move the primary of ${resource} to ${node}`, { action: "move", resource, node });
+}
+
 function deletion({ id, kind, on }: Resource): MenuItem {
   const done = () => go("overview");
   if (kind === "group" || kind === "clone") {
@@ -57,6 +62,20 @@ function deletion({ id, kind, on }: Resource): MenuItem {
   const label = stop ? "Stop and delete" : "Delete";
   const danger = `This removes ${id} and its constraints from the configuration.`;
   return item(label, `${label} ${id}`, { action: "delete", resource: id, stop }, { danger, done });
+}
+
+/** A move of a group, of a clone, or of anything in it holds all of it. */
+function clearItems(chosen: Resource, { resources }: Overview): MenuItem[] {
+  const outermost = (resource: Resource): Resource => {
+    const parent = resource.parent && resources.find(({ id }) => id === resource.parent);
+    return parent ? outermost(parent) : resource;
+  };
+  const whole = outermost(chosen).id;
+  return resources
+    .filter((each) => each.moved && outermost(each).id === whole)
+    .map(({ id }) =>
+      item(id === chosen.id ? "Clear move" : `Clear move of ${id}`, `Clear the move of ${id}`, { action: "clear", resource: id }),
+    );
 }
 
 /** The most useful ones come first. */
@@ -71,7 +90,7 @@ export function resourceActions(resource: Resource, overview: Overview): MenuIte
     (disabled || state === "partial" || (state === "stopped" && !failed)) && bulkAction("start", [id]),
     (!disabled || resource.on.length > 0) && bulkAction("stop", [id]),
     ...moveItems(resource, overview),
-    resource.moved && item("Clear move", `Clear the move of ${id}`, { action: "clear", resource: id }),
+    ...clearItems(resource, overview),
     resource.on.length > 0 && bulkAction("restart", [id]),
     promotable && bulkAction(hasPrimary ? "demote" : "promote", [id]),
     !failed && cleanup(id),
@@ -128,11 +147,13 @@ export function fixAction({ label, request, form, resource }: Fix): MenuItem {
     const danger =
       "This accepts the failures so far, and the next node gets the same command. If the update is bad, do not resume here. " +
       "Correct it as root: crm cluster roll --resume --run COMMAND";
-    const outlook = "The roll goes on with the same command, and empties the remaining nodes in turn.";
+    const outlook =
+      "The roll goes on with the same command. If it finds the cluster healthy, it empties the remaining nodes in turn.";
     return item(label, label, request, { verb: "Resume", danger, outlook });
   }
   if (request.action === "abandon-roll") {
-    const danger = "The remaining nodes get no turn. A command or a reboot that is under way is not interrupted.";
+    const danger =
+      "The remaining nodes get no turn, and the updated ones keep the update. A command or a reboot that is under way is not interrupted.";
     return item(label, label, request, { verb: "Abandon", danger });
   }
   return request.action === "confirm-off" ? confirmOff(request.node) : item(label, label, request, { verb: "Apply" });
@@ -146,13 +167,8 @@ function guestActions({ name, replica, container, host }: ClusterNode, { resourc
   const follows =
     !resources.find(({ id }) => id === container)?.demoted &&
     primitive?.on.some(({ node, state }) => node === name && state === "unpromoted");
-  const promotion = item("Make primary", `Move the primary of ${container} to ${name}`, {
-    action: "move",
-    resource: container,
-    node: name,
-  });
   const ban = item(`Move off ${host}`, `Keep ${container} off ${host}`, { action: "ban", resource: container, node: host });
-  return follows ? [promotion, ban] : [ban];
+  return follows ? [makePrimary(container, name), ban] : [ban];
 }
 
 export function nodeActions(node: ClusterNode, overview: Overview): MenuItem[] {

@@ -15,7 +15,7 @@ const LIFETIMES: Choice[] = [
 const OFF = "off ";
 
 /** What is in a clone or a bundle runs where that does. */
-function placedBy(resource: Resource, resources: Resource[]): Resource {
+export function placedBy(resource: Resource, resources: Resource[]): Resource {
   const parent = resources.find(({ id }) => id === resource.parent);
   const outermost = parent && placedBy(parent, resources);
   return outermost && outermost.kind !== "group" ? outermost : resource;

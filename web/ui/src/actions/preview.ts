@@ -67,13 +67,20 @@ function steps(all: Step[]): Child {
   return [stepTable(folded), disclosure(`All ${count(all.length, "step")} in their order`, oneByOne)];
 }
 
-function transition({ transition: all, assumptions }: Preview, outlook?: string): Child {
+function reasons(sentences: string[]): Child {
+  const all = sentences.map((sentence) => `${sentence}.`);
+  const rest = all.slice(MOST_UNFOLDED);
+  return [list(all.slice(0, MOST_UNFOLDED)), rest.length > 0 && disclosure(`${rest.length} more`, list(rest))];
+}
+
+function transition({ transition: all, assumptions, unaffected }: Preview, outlook?: string): Child {
   const caused = all.filter((step) => step.caused);
   const anyway = all.filter((step) => !step.caused);
   const nothing = assumptions.length > 0 ? "If so, this starts, stops and moves nothing." : "This starts, stops and moves nothing.";
   return [
     assumptions.map((assumption) => h("p", { class: "assumption" }, assumption)),
     caused.length > 0 ? steps(caused) : h("p", {}, outlook ?? muted(nothing)),
+    caused.length === 0 && !outlook && reasons(unaffected),
     anyway.length > 0 && disclosure(`${count(anyway.length, "step")} that the cluster is about to take anyway`, steps(anyway)),
   ];
 }

@@ -39,6 +39,18 @@ export interface Explanation {
   actions: { text: string; why: string; waits: { text: string; why: string }[] }[];
 }
 
+export interface Standby {
+  resource: string;
+  node: string;
+  verdict: "ready" | "not ready" | "differs" | "partly examined" | "not examined";
+  problems: { text: string; remedy: string }[];
+}
+
+export interface Standbys {
+  standbys: Standby[];
+  note: string;
+}
+
 export interface Vertex {
   id: string;
   kind: string;
@@ -68,6 +80,7 @@ export interface SingleFailure {
   text: string;
   lost?: string[];
   unfenced?: string[];
+  interrupted: string[];
 }
 
 export interface Survey {
@@ -76,6 +89,7 @@ export interface Survey {
   not_running: string[];
   casualties: SingleFailure[];
   harmless: SingleFailure[];
+  harmless_resources: SingleFailure[];
   predicted: boolean;
   assumptions: string[];
 }
@@ -106,5 +120,6 @@ export interface Decision {
 export const getScenario = (events: string[]) => get<Scenario>("scenario", { events: events.join(";") });
 export const getDecision = (at: string, resource: string, to: string) => get<Decision>("decision", { at, resource, to });
 export const getExplanation = (resource: string) => get<Explanation>("explanation", { resource });
+export const getStandbys = (resource: string) => get<Standbys>("standbys", { resource });
 export const getConstraints = (resource: string) => get<Constraints>("constraints", { resource });
 export const getSurvey = () => get<Survey>("whatif");

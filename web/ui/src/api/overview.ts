@@ -97,7 +97,8 @@ export interface Resource {
   kind: string;
   state: string;
   on: { node: string; state: string }[];
-  condition?: "no-primary" | "degraded";
+  condition?: "no-primary" | "degraded" | "unknown";
+  restart?: "asked" | "rolling" | "paused" | "halted";
   parent?: string;
   agent?: string;
   description?: string;

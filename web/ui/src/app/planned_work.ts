@@ -1,11 +1,11 @@
-// The banners of a roll and of a drill, which every page shows.
+// The banners of a roll, a drill, restarts and rollouts, which every page shows.
 
 import { fixAction } from "../actions/catalog";
 import type { Overview, Roll } from "../api/overview";
 import { type Child, h } from "../dom/build";
 import { capitalize, moment } from "../format";
 import { type Cause, causesOf, effectsView, isPlannedWork, isWrong } from "../pages/overview/findings";
-import { button, detail, notice } from "../widgets/blocks";
+import { button, detail, disclosure, notice } from "../widgets/blocks";
 import { badge } from "../widgets/states";
 
 function titleOf({ halted, overdue }: Roll): string {
@@ -35,7 +35,7 @@ function progress(roll: Roll): Child {
   ];
 }
 
-/** `roll` is null for a drill, and for a roll whose record cannot be read. */
+/** `roll` is null for the others, and for a roll whose record cannot be read. */
 function banner(finding: Cause, roll: Roll | null): HTMLElement {
   const { kind, object, text, remedy, fixes } = finding;
   const buttons = fixes.map(fixAction).map(({ label, run }) => button(label, run, { class: "small" }));
@@ -44,7 +44,7 @@ function banner(finding: Cause, roll: Roll | null): HTMLElement {
     { class: "planned", "data-key": `${kind} ${object}`, "data-finding": kind },
     notice(
       isWrong(finding) ? "bad" : "info",
-      roll ? titleOf(roll) : capitalize(text),
+      roll ? titleOf(roll) : text.replace(/^(a|the) /, capitalize),
       roll && progress(roll),
       isWrong(finding) && detail(remedy && `Remedy: ${remedy}`),
       buttons.length > 0 && h("div", { class: "tools" }, buttons),
@@ -53,8 +53,13 @@ function banner(finding: Cause, roll: Roll | null): HTMLElement {
   );
 }
 
+const MOST_BANNERS = 3;
+
 export function plannedWork({ findings, roll }: Overview): Child {
-  return causesOf(findings)
+  const banners = causesOf(findings)
     .filter(isPlannedWork)
+    .sort((a, b) => Number(a.kind === "restart") - Number(b.kind === "restart"))
     .map((finding) => banner(finding, finding.kind === "roll" ? roll : null));
+  const rest = banners.slice(MOST_BANNERS);
+  return [banners.slice(0, MOST_BANNERS), rest.length > 0 && disclosure(`${rest.length} more`, h("div", { class: "stack" }, rest))];
 }

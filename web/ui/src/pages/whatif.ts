@@ -21,11 +21,12 @@ function outcome({ lost = [], unfenced = [] }: SingleFailure): HTMLElement {
   return unfenced.length > 0 ? badge("warn", "warning", "Cannot fence") : badge("good", "check", "Survives");
 }
 
-function lostServices({ lost = [] }: SingleFailure): Child {
-  const links = lost
+/** Each is an id, perhaps followed by a remark. */
+function services(all: string[] = []): Child {
+  const links = all
     .slice(0, MOST_NAMES)
     .map((id, index) => [index > 0 && ", ", resourceLink(id.replace(/ .*/, "")), id.replace(/^\S*/, "")]);
-  return lost.length > 0 ? [links, lost.length > MOST_NAMES && ` and ${lost.length - MOST_NAMES} more`] : muted("–");
+  return all.length > 0 ? [links, all.length > MOST_NAMES && ` and ${all.length - MOST_NAMES} more`] : muted("–");
 }
 
 function verdict({ cases, casualties, not_running, running }: Survey): HTMLElement {
@@ -47,6 +48,7 @@ export class WhatIfPage implements Page {
   );
   private readonly pager = new Pager(() => this.loader.draw());
   private scenario: ScenarioPanel | undefined;
+  private parents = new Map<string, string | undefined>();
   private search = "";
   private version = "";
   private simulatedVersion = "";
@@ -70,6 +72,7 @@ export class WhatIfPage implements Page {
   /** The survey is expensive in a large cluster, so it is repeated only on request. */
   update(overview: Overview): void {
     this.version = overview.version;
+    this.parents = new Map(overview.resources.map(({ id, parent }) => [id, parent]));
     if (this.scenario) {
       this.scenario.follow(overview.version);
       this.loader.draw();
@@ -87,21 +90,30 @@ export class WhatIfPage implements Page {
     return survey;
   }
 
+  private containersOf(service: string): string[] {
+    const parent = this.parents.get(service.replace(/ .*/, ""));
+    return parent ? [parent, ...this.containersOf(parent)] : [];
+  }
+
   private view(survey: Survey): Child {
     if (!survey.predicted) return padded(notice("warn", "", "Your ACLs hide the status section, so this cannot be predicted."));
     const matches = matcher(this.search);
-    const cases = [...survey.casualties, ...survey.harmless].filter(({ text, lost = [] }) => matches(text, ...lost));
+    const listed = [...survey.casualties, ...survey.harmless, ...survey.harmless_resources];
+    const cases = listed.filter(({ text, lost = [], interrupted }) =>
+      matches(text, ...[...lost, ...interrupted].flatMap((service) => [service, ...this.containersOf(service)])),
+    );
     const rows = table(this.pager.slice(cases), (each) => each.text, [
       {
         title: "If",
         cell: ({ text, name }) => (name === "(hidden)" ? text : h("a", { href: address("whatif", { events: text }) }, text)),
       },
       { title: "Outcome", cell: outcome },
-      { title: "Does not survive", kind: "wide", cell: lostServices },
+      { title: "Does not survive", cell: ({ lost }) => services(lost) },
+      { title: "Is interrupted", kind: "wide", cell: ({ interrupted }) => services(interrupted) },
       { title: "Cannot be fenced", cell: ({ unfenced = [] }) => someOf(unfenced, 4) || muted("–") },
     ]);
-    const unlisted = survey.cases - survey.casualties.length - survey.harmless.length;
-    const rest = `Not listed: ${count(unlisted, "failure")} of a resource or a fencing device that every service survives.`;
+    const unlisted = survey.cases - listed.length;
+    const rest = `Not listed: ${count(unlisted, "failure")} that every service survives, such as that of a fencing device alone.`;
     const outdated = this.version !== this.simulatedVersion && notice("info", "", "The cluster has changed since this simulation.");
     if (survey.running === 0 && survey.casualties.length === 0) return padded(verdict(survey), outdated);
     return [

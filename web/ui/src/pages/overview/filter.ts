@@ -14,6 +14,7 @@ function stateTest(state: string, { failures }: Overview): (resource: Resource) 
         failed.has(resource.id) ||
         resource.condition !== undefined ||
         resource.demoted === true ||
+        resource.restart === "halted" ||
         (resource.state !== "started" && !(resource.state === "stopped" && resource.disabled));
     case "started":
     case "stopped":

@@ -28,7 +28,7 @@ const hasButtons = ({ fixes }: Finding) => fixes.some(({ form }) => form !== "ex
 const alone = (finding: Finding): Problem => [{ ...finding, effects: [] }];
 
 /** The banners show these. */
-export const isPlannedWork = ({ kind }: Finding) => kind === "roll" || kind === "drill";
+export const isPlannedWork = ({ kind }: Finding) => kind === "roll" || kind === "drill" || kind === "restart";
 
 /** `follows` names the first cause of a chain. A finding stands alone if that is not listed, or is less grave. */
 export function causesOf(findings: Finding[]): Cause[] {

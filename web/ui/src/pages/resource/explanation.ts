@@ -1,8 +1,10 @@
 // Why a resource runs where it does, and what would change that.
 
+import { makePrimary } from "../../actions/catalog";
 import type { Candidate, Explanation, Instance, Way } from "../../api/analysis";
 import { type Child, h } from "../../dom/build";
-import { codeBlock, detail, disclosure, empty, list, notice, padded } from "../../widgets/blocks";
+import { alike } from "../../fold";
+import { button, codeBlock, detail, disclosure, empty, list, notice, padded } from "../../widgets/blocks";
 import { badge, stateBadge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 
@@ -78,11 +80,30 @@ function causes({ failures, blocked }: Explanation): Child {
   return notices.length > 0 && padded(notices);
 }
 
+/** Only the cluster's own choice follows the scores. A move asks the agents and the servers first, as its preview shows. */
+function primaryWays({ instances }: Explanation, whole: string): Child[] {
+  const primaries = instances.filter(({ promotion, next_role }) => promotion && next_role === "Promoted");
+  if (primaries.length === 0) return [];
+  const replicas = instances.filter(({ to, promotion }) => promotion && !primaries.some((primary) => primary.to === to));
+  if (replicas.length === 0) return ["Nothing, until an instance runs on another node."];
+  const ahead = [...new Set(primaries.map(({ to, promotion }) => `${promotion?.score} on ${to}`))].join(", ");
+  return alike(replicas, ({ to }) => to).map(([{ to, promotion }]) => {
+    if (promotion?.score.startsWith("-"))
+      return `It cannot go to ${to} now, where the promotion score is ${promotion.score} (${promotion.why.join("; ")}).`;
+    const { label, run } = makePrimary(whole, to);
+    return [
+      `To ${to}: a move, or a promotion score that beats ${ahead}. It is ${promotion?.score} there. `,
+      button(label, run, { class: "small", "aria-label": `${label} on ${to}` }),
+    ];
+  });
+}
+
 function section(title: string, items: Child[]): Child {
   return items.length > 0 && h("div", { "data-key": title }, h("h3", {}, title), list(items));
 }
 
-export function explanationView(explanation: Explanation): Child {
+/** `whole` is the clone or bundle that can be moved now. A past decision has none. */
+export function explanationView(explanation: Explanation, whole?: string): Child {
   const { instances, decisive, together, actions, complete, text } = explanation;
   if (!explanation.predicted) return empty(text);
   const planned = actions.map((action) => [
@@ -94,6 +115,7 @@ export function explanationView(explanation: Explanation): Child {
     instances.map(instanceView),
     padded(
       section("What the cluster is about to do", planned),
+      whole && section("What would move the primary", primaryWays(explanation, whole)),
       section("Any one of these changes would place it differently", decisive.map(way)),
       section("These changes together would place it differently", together.map(way)),
       detail(!complete && "The search for changes was cut short; there may be more."),

@@ -2,7 +2,8 @@
 
 import type { Overview, Resource } from "../../api/overview";
 import type { Child } from "../../dom/build";
-import { badge, stateBadge, tag } from "../../widgets/states";
+import type { IconName } from "../../widgets/icons";
+import { badge, stateBadge, type Tone, tag } from "../../widgets/states";
 
 export function typeOf({ agent, kind, promotable }: Resource): string {
   return agent ?? (promotable && kind === "clone" ? "promotable clone" : kind);
@@ -15,11 +16,24 @@ export function failedResources({ failures, resources }: Overview): Set<string> 
   return failed;
 }
 
+const RESTARTS: Record<NonNullable<Resource["restart"]>, [Tone, IconName, string]> = {
+  asked: ["info", "clock", "Being restarted"],
+  rolling: ["info", "clock", "Rollout"],
+  paused: ["warn", "pause", "Rollout paused"],
+  halted: ["bad", "pause", "Rollout halted"],
+};
+
 export function stateOf(resource: Resource, failed: Set<string>): Child {
   const unwanted = resource.state === "stopped" && !resource.disabled && !resource.condition;
   const stopped = () => (failed.has(resource.id) ? badge("bad", "cross", "Stopped (failed)") : badge("warn", "stop", "Stopped"));
   return [
-    unwanted ? stopped() : stateBadge(resource.condition ?? resource.state),
+    resource.condition === "unknown"
+      ? badge("bad", "question", "Unknown")
+      : unwanted
+        ? stopped()
+        : stateBadge(resource.condition ?? resource.state),
+    resource.condition === "unknown" && tag("node lost", "It may still be running where it was last seen"),
+    resource.restart && badge(...RESTARTS[resource.restart]),
     resource.disabled && tag("disabled", "Its target-role is Stopped"),
     resource.demoted && badge("warn", "down", "Demoted"),
     resource.maintenance ? tag("maintenance") : resource.unmanaged && tag("unmanaged"),

@@ -1,5 +1,6 @@
 import { constraintItems, resourceActions } from "../../actions/catalog";
-import { getConstraints, getExplanation } from "../../api/analysis";
+import { placedBy } from "../../actions/move";
+import { getConstraints, getExplanation, getStandbys, type Standbys } from "../../api/analysis";
 import { getText } from "../../api/configuration";
 import type { Overview, Resource } from "../../api/overview";
 import { address, resourceLink } from "../../app/addresses";
@@ -15,7 +16,8 @@ import { failuresPanel } from "../overview/failures";
 import { replicationPanel } from "../overview/replication";
 import { constraintsView } from "./constraints";
 import { explanationView } from "./explanation";
-import { failedResources, placesOf, stateOf, typeOf } from "./labels";
+import { failedResources, isDevice, placesOf, stateOf, typeOf } from "./labels";
+import { standbysView } from "./standbys";
 
 const BUTTONS = 3;
 
@@ -47,16 +49,29 @@ function facts(resource: Resource, members: Resource[], overview: Overview): HTM
   );
 }
 
+/** An examination is work for all nodes, so it is repeated only if this changes. */
+function readinessKey({ on }: Resource, ids: Set<string>, { version, nodes, findings }: Overview): string {
+  const configuration = version.split(".").slice(0, 2);
+  const found = findings.filter(({ object }) => ids.has(object)).map(({ text }) => text);
+  return JSON.stringify([configuration, on, nodes.map(({ state }) => state), found]);
+}
+
 export class ResourcePage implements Page {
   readonly title: string;
   readonly element: HTMLElement;
   private readonly summary = h("div", { class: "stack wide-gaps" });
   private readonly details: HTMLElement;
   private readonly loaders;
+  private readonly standbys: Loader<Standbys>;
+  private readonly standbysPanel: HTMLElement;
+  private whole = "";
 
   constructor(query: URLSearchParams) {
     const id = query.get("id") ?? "";
-    const explanation = new Loader(() => getExplanation(id), explanationView);
+    const explanation = new Loader(
+      () => getExplanation(id),
+      (answer) => explanationView(answer, this.whole),
+    );
     const constraints = new Loader(() => getConstraints(id), constraintsView);
     const definition = new Loader(
       () => getText(id),
@@ -68,9 +83,13 @@ export class ResourcePage implements Page {
     ];
     this.title = id;
     this.loaders = [explanation, constraints, definition];
+    this.standbys = new Loader(() => getStandbys(id), standbysView, "Examining the nodes…");
+    const again = button("Examine again", () => this.standbys.load(), { class: "small" });
+    this.standbysPanel = h("div", { class: "stack" }, panel("Standbys", again, this.standbys.element));
     this.details = h(
       "div",
       { class: "stack wide-gaps", hidden: true },
+      this.standbysPanel,
       panel("Explanation", undefined, explanation.element),
       panel(
         "Constraints",
@@ -90,7 +109,10 @@ export class ResourcePage implements Page {
       return;
     }
     const members = overview.resources.filter(({ parent }) => parent === resource.id);
-    const ids = new Set([resource, ...members].map(({ id }) => id));
+    const ids = new Set([resource.id]);
+    for (const { id, parent } of overview.resources) if (parent && ids.has(parent)) ids.add(id);
+    const whole = placedBy(resource, overview.resources);
+    this.whole = whole.id;
     patch(
       this.summary,
       pageHeading(resource.id, resource.description, actionBar(resource, overview)),
@@ -101,6 +123,9 @@ export class ResourcePage implements Page {
       ),
       failuresPanel(overview.failures.filter((failure) => ids.has(failure.resource))),
     );
-    if (!resource.orphaned) for (const loader of this.loaders) loader.follow(overview.version);
+    if (resource.orphaned) return;
+    for (const loader of this.loaders) loader.follow(overview.version);
+    this.standbysPanel.hidden = whole.kind === "bundle" || isDevice(resource);
+    if (!this.standbysPanel.hidden) this.standbys.follow(readinessKey(resource, ids, overview));
   }
 }
