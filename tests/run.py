@@ -50,7 +50,7 @@ SEEDED = ["sim_ring_test", "sim_predictions_test"]  # They play fewer seeds in "
 WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py",
                     "test_release.py", "test_corosync_provider.py", "test_dlm_stonith.py", "test_installation.py",
                     "test_programs.py", "test_tools.py", "test_early_query.py", "test_quorum_devices.py", "test_peer_results.py",
-                    "test_lab_writer.py", "test_direct_routing.py")
+                    "test_lab_writer.py", "test_direct_routing.py", "test_demo.py")
 OVER_COROSYNC = "tests/system/test_corosync_provider.py"  # It also runs some scenarios of other scripts over Corosync.
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 REMOTE_SEEDS = ["664100122", "664100169", "664100654"]  # Seeds of the profile "remote" that once failed.

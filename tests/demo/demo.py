@@ -140,7 +140,8 @@ def split(line):
 def main():
     arguments = argparse.ArgumentParser(prog="./dev demo", description=__doc__.splitlines()[0])
     arguments.add_argument("--shell", action="store_true", help="then stay in crm on a node, until you leave it")
-    arguments.epilog = "./dev demo --web shows the web console instead, and ./dev demo lvs the load balancer."
+    arguments.epilog = ("./dev demo --web shows the web console instead, and ./dev demo lvs the load balancer. Nothing is compiled "
+                        "with --installed, which uses the installed programs, or if SYSTOLE_BIN names a directory of programs.")
     arguments.add_argument("--mode", choices=["auto", "root", "user", "loopback"], default="auto", help=argparse.SUPPRESS)
     options = arguments.parse_args()
     end_orderly()

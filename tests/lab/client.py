@@ -37,7 +37,18 @@ def labs_directory():
 
 def binaries():
     """Where systoled and its tools are: SYSTOLE_BIN, or the release build."""
-    return os.path.abspath(os.environ.get("SYSTOLE_BIN", f"{ROOT}/build/release/bin"))
+    return os.path.abspath(os.environ.get("SYSTOLE_BIN") or f"{ROOT}/build/release/bin")
+
+
+def beside_programs(*places):
+    """The first of these directories that exists, relative to the one that has binaries(). Otherwise the first."""
+    paths = [os.path.normpath(f"{binaries()}/../{place}") for place in places]
+    return next(filter(os.path.isdir, paths), paths[0])
+
+
+def agents_directory():
+    """A build calls it resource.d, and an installation agents."""
+    return beside_programs("resource.d", "agents")
 
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
@@ -76,7 +87,8 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
             "links": list(links or range(nets)), "software": software, "release": release, "layers": list(layers), "hidden": [],
             "losing_disks": losing_disks, "invariants": invariants.wanted(),
-            "bin": bin_dir, "agents": os.path.join(os.path.dirname(bin_dir), "resource.d"),
+            "bin": bin_dir, "agents": agents_directory(), "alerts": beside_programs("alerts", "../../share/systole/alerts"),
+            "libraries": beside_programs("lib"),  # A package brings its C++ library.
             "companion": COROSYNC if provider == "corosync" else None,
             "daemon": daemon or [f"{bin_dir if loopback else files.LAB_BIN}/systoled"]}
 

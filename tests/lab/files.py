@@ -6,7 +6,7 @@ import shutil
 from . import accounts
 
 LAB_BIN, LAB_AGENTS = "/usr/lib/systole/bin", "/usr/lib/systole/agents"
-LAB_ALERTS = "/usr/share/systole/alerts"
+LAB_ALERTS, LAB_LIBRARIES = "/usr/share/systole/alerts", "/usr/lib/systole/lib"
 
 # Folder of the node's disk -> where the node sees it.
 DISK = {"corosync": "/etc/corosync", "init.d": "/etc/init.d", "ha.d": "/etc/ha.d", "systole": "/var/lib/systole",
@@ -16,7 +16,7 @@ LOSING = (*STATE, "srv")  # These lose unsynced writes in a lab with losing_disk
 # This host's folders that a node may write as if they were its own, until its power is lost; and what must exist in each
 # although this host may lack it. All else of this host it can only read.
 OVERLAYS = {"/etc": ["corosync", "init.d", "ha.d"], "/var/lib": ["systole", "corosync", "pacemaker", "nginx"],
-            "/usr/lib": ["systole/bin", "systole/agents"], "/usr/local": [], "/var/cache": [], "/var/spool": [],
+            "/usr/lib": ["systole/bin", "systole/agents", "systole/lib"], "/usr/local": [], "/var/cache": [], "/var/spool": [],
             "/usr/share": ["systole/alerts"], "/opt": [], "/root": []}
 
 

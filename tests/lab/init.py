@@ -42,8 +42,8 @@ def _mount_disk(lab):
         kernel.mount(name, f"/etc/{name}", None, kernel.MS_BIND)
     if not lab["software"] and os.path.isdir(HOSTS_PACEMAKER_AGENTS):  # They would be preferred to ours.
         kernel.mount("tmpfs", HOSTS_PACEMAKER_AGENTS, "tmpfs", 0, "mode=755")
-    alerts = os.path.join(os.path.dirname(lab["bin"]), "alerts")
-    for source, target in ((lab["bin"], files.LAB_BIN), (lab["agents"], files.LAB_AGENTS), (alerts, files.LAB_ALERTS)):
+    for source, target in ((lab["bin"], files.LAB_BIN), (lab["agents"], files.LAB_AGENTS), (lab["alerts"], files.LAB_ALERTS),
+                           (lab["libraries"], files.LAB_LIBRARIES)):
         if os.path.isdir(source):
             kernel.mount(source, target, None, kernel.MS_BIND)
 

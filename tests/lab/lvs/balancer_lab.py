@@ -14,14 +14,14 @@ import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from lab.client import LabError, binaries
+from lab.client import LabError, agents_directory, binaries
 from lab.cluster_view import wait_for
 from lab.paths import TESTBEDS
 
 from .traffic import TIMEOUT, Connection, Server, spread
 
 BUILD = pathlib.Path(binaries()).parent  # type: ignore[no-untyped-call]
-AGENTS = BUILD / "resource.d" / "systole"
+AGENTS = pathlib.Path(agents_directory(), "systole")  # type: ignore[no-untyped-call]
 VIP, VIP6 = "10.77.0.100", "fd77::100"
 LOG = "/run/lvs.log"
 PATIENCE = 240  # Seconds. Guests are slow, and slower on a busy machine.

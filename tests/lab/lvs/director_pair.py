@@ -6,7 +6,7 @@ import shlex
 from lab.cluster_view import View
 from lab.paths import TESTBEDS
 
-from .balancer_lab import BUILD, LOG, VIP, BalancerLab, Node, eventually, run
+from .balancer_lab import AGENTS, LOG, VIP, BalancerLab, Node, eventually, run
 
 COROSYNC_CONF = """totem {{
   version: 2
@@ -63,7 +63,7 @@ class DirectorPair:
     def start_daemon(self, node: Node) -> None:
         node.shell("rm -rf /var/lib/systole; mkdir -p /etc/corosync; cd /run/vmlab/share\n"
                    "cp corosync.conf /etc/corosync; install -m 400 authkey /etc/corosync\n"
-                   f"cd /; SYSTOLE_AGENTS_DIR={BUILD}/resource.d setsid systoled >/run/systole.log 2>&1 &")
+                   f"cd /; SYSTOLE_AGENTS_DIR={AGENTS.parent} setsid systoled >/run/systole.log 2>&1 &")
 
     def configure(self, servers: str, more: str = "") -> None:
         fencing = "".join(FENCING.format(name=name, bmc=201 + index) for index, name in enumerate(self.NAMES))
@@ -72,7 +72,7 @@ class DirectorPair:
         self.crm(self.nodes[0], "configure load update /run/cluster.crm")
 
     def crm(self, node: Node, command: str) -> str:
-        return node.output(f"SYSTOLE_AGENTS_DIR={BUILD}/resource.d crm {command}")
+        return node.output(f"SYSTOLE_AGENTS_DIR={AGENTS.parent} crm {command}")
 
     def view(self, node: Node) -> View:
         return View(node.shell("crm_mon -1 --output-as=xml 2>/dev/null", check=False).stdout)  # type: ignore[no-untyped-call]
