@@ -27,8 +27,11 @@ UNDIVIDED = {"unit": Lane.ALONE, "asan-core": Lane.ALONE, "tsan": Lane.ALONE, "u
 READ_ALL = ("layout", "fmt", "lint")
 READ_SUITE = ("conformance", "unit", "asan-core", "tsan")
 DRAW_SEEDS = ("chaos", "chaos-past", "chaos-sick", "chaos-chores", "chaos-drawn", "chaos-restarts", "postgresql",
-              "postgresql-administrator", "keepalived")
-# Guests see this machine's root, which another job's apt would change under them. They also share build/packages and a kernel.
+              "postgresql-administrator", "keepalived", "sbd")
+GUEST_JOBS = 1  # So many jobs with guests run at once, unless --guests names another number.
+# These jobs with guests fill their lane, because they run several clusters themselves.
+MANY_GUESTS = ("sbd",)
+# Guests need more processor time than namespaces, so their jobs have a lane of their own.
 HAS_GUESTS = r"(^|/)(vmlab|debian-root)$|qemu-system"
 # These parts and jobs share packages, measure times, or run several labs themselves.
 ALONE = ("portable-*", "chaos", "chaos-past", "chaos-sick", "chaos-chores", "chaos-drawn", "chaos-restarts", "postgresql",
@@ -61,9 +64,9 @@ def checks_of(part: str, scripts: Scripts) -> Iterator[Check]:
         lane = (Lane.BACKGROUND if stage.background else Lane.GUESTS if scripts.mention(HAS_GUESTS, used) else
                 Lane.ALONE if is_among(name, ALONE) else Lane.SHARED)
         needed = tuple(build for build in builds if build.name != "build-previous" or "tests/lab/previous_release.py" in used)
-        # A job takes longer beside others, or if it is the first to install its packages.
-        job = dataclasses.replace(job, name=name, timeout=2 * job.timeout,
-                                  places=PLACES_PER_CORE if is_among(name, COMPUTING) else 1)
+        places = sys.maxsize if is_among(name, MANY_GUESTS) else PLACES_PER_CORE if is_among(name, COMPUTING) else 1
+        # A job takes longer beside others, or if it is the first to fetch what it unpacks.
+        job = dataclasses.replace(job, name=name, timeout=2 * job.timeout, places=places)
         # The limits of the deadlines are those of Systole's own ring.
         yield Check(part, job, needed, lane, default, has_deadlines=part != "corosync" and run.has_deadlines(job.command[1]),
                     reads_all=part in READ_ALL, reads_suite=part in READ_SUITE, draws_seeds=name in DRAW_SEEDS)
@@ -86,7 +89,11 @@ def main(scripts: Scripts, checks: list[Check]) -> int:
     parser.add_argument("--json", action="store_true", help="as --status, but in JSON and with each job")
     parser.add_argument("--exact", action="store_true", help="count only passes on HEAD")
     parser.add_argument("--overlap", action="store_true", help="run the jobs with guests beside the shared lane, not after it")
+    parser.add_argument("--guests", type=int, default=GUEST_JOBS, metavar="N",
+                        help=f"run so many jobs with guests at once (default: {GUEST_JOBS})")
     options = parser.parse_intermixed_args()
+    if options.guests < 1:
+        parser.error("--guests takes a number from 1")
     asked = list(dict.fromkeys(options.parts or parts))
     for part in asked:
         if part == "deadlines":
@@ -99,7 +106,7 @@ def main(scripts: Scripts, checks: list[Check]) -> int:
     try:
         record = Record(scripts)
         if not (options.status or options.json):
-            run_due(record, chosen, options.exact, options.overlap)
+            run_due(record, chosen, options.exact, options.overlap, options.guests)
         report = Report(record, chosen, options.exact, [part for part in parts if part not in asked], OUTSIDE)
     except history.GitError as error:
         sys.exit(f"./dev test release: {error}")

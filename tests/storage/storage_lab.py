@@ -5,6 +5,7 @@ import pathlib
 import re
 import shlex
 
+from lab.guests.installation import scratch_directory
 from lab.guests.servers import PATIENCE, run
 from lab.harness import expect, wait_for
 from lab.packages import downloaded
@@ -50,8 +51,10 @@ def packages():
         "resource-agents", "fence-agents", "openipmi", "ipmitool", "openssh-server", "dbus", "systemd", timeout=None)
     directory = os.environ.get("SYSTOLE_PACKAGES")
     if not directory:
-        run(ROOT / "dev", "package", "--no-build", timeout=None)
-    return {path.name.split("_")[0]: path for path in pathlib.Path(directory or ROOT / "build" / "packages").glob("*.deb")}
+        directory = scratch_directory()
+        # Another script may be making packages too, and both would work in build/packaging.
+        run("flock", "--close", ROOT / "build", ROOT / "dev", "package", "--no-build", "--output", directory, timeout=None)
+    return {path.name.split("_")[0]: path for path in pathlib.Path(directory).glob("*.deb")}
 
 
 def guide_blocks(name):

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """./dev test release and ./dev fmt --check, with small jobs and sources in repositories of their own."""
+import ast
 import contextlib
 import fnmatch
 import io
@@ -19,6 +20,7 @@ import release
 import run
 from tools import history, scenarios, touched
 from tools.jobs import ROOT
+from tools.release_packages import PACKAGES
 from tools.release_record import Lane
 from tools.touched import Scripts
 
@@ -29,7 +31,8 @@ from release import *
 os.geteuid = lambda: int(os.environ.get("user", "0"))
 def job(name, count=results.of_script):
     return Job(name, [sys.executable, f"tests/fake/{name}.py"], count)
-sys.exit(main(Scripts(ROOT), [Check("first", job("a"), default=True, has_deadlines=True),
+sys.exit(main(Scripts(ROOT), [Check("first", job("a"), lane=Lane[os.environ.get("lane_of_a", "SHARED")], default=True,
+                                    has_deadlines=True),
                               Check("first", job("b"), lane=Lane[os.environ.get("lane", "SHARED")], reads_suite=True),
                               Check("second", job("c"), (job("make", results.of_build),), Lane.ALONE, draws_seeds=True)]))
 """
@@ -37,6 +40,12 @@ sys.exit(main(Scripts(ROOT), [Check("first", job("a"), default=True, has_deadlin
 JOB = """import os, sys
 name = os.path.basename(sys.argv[0])[:-3]
 os.execlp("sh", "sh", "-c", f"echo {name} >>../ran; echo 1 passed, 0 failed; " + os.environ.get(name, ""), *sys.argv)
+"""
+INSTALLER = "tests/testbeds/install-packages"
+INSTALLING = ("install_libvirt", "fenced_cluster")  # These functions pass their arguments on to it.
+FAKE_INSTALLER = """#!/bin/sh
+echo "$*" >../installed
+exit ${apt:-0}
 """
 ALL = ["a", "b", "c", "make"]
 OWN_PATH = "tests/system/test_release.py"
@@ -48,9 +57,11 @@ class Repository:
         self.environment = {"PATH": os.environ["PATH"], "HOME": str(directory), "PYTHONPATH": "tests", "SYSTOLE_SUITE": "."}
         (directory / ".gitconfig").write_text("[user]\nname = test\nemail = test@example.org\n")
         shutil.copytree(ROOT / "tests/tools", self.root / "tests/tools")
+        (self.root / INSTALLER).parent.mkdir()
+        (self.root / INSTALLER).touch(0o755)
         self.shell("git init")
         copies = {name: (ROOT / name).read_text() for name in ("tests/run.py", "tests/release.py", ".gitignore")}
-        self.first = self.commit({"source": "", "CMakeLists.txt": "project(a VERSION 1)\n", **copies,
+        self.first = self.commit({"source": "", "CMakeLists.txt": "project(a VERSION 1)\n", **copies, INSTALLER: FAKE_INSTALLER,
                                   **{f"tests/fake/{name}.py": JOB for name in ALL}})
 
     def shell(self, command, check=True):
@@ -106,6 +117,11 @@ def sittings(suite):
             repo.shell("rm -r build && git worktree add ../other")
             repo.root = repo.top / "other"
             repo.gives(0, [], says=f"The release test has passed for {repo.first}")
+        with suite.step("a new clone goes on from a record that was kept elsewhere"):
+            repo.shell("git clone . ../clone && ln -s ../../main/.git/release-tests ../clone/.git")
+            repo.root = repo.top / "clone"
+            repo.gives(0, [], says=f"The release test has passed for {repo.first}")
+            repo.root = repo.top / "other"
         with suite.step("a commit reruns what it touches, and the end names the other commit"):
             head = repo.commit({"tests/fake/a.py": "\n"})
             repo.gives(1, [], "--status", says="due in first: a\n")
@@ -142,6 +158,39 @@ def overlap(suite):
     with repository() as repo, suite.step("with --overlap the guests run beside the shared lane, and end before a job runs alone"):
         repo.gives(0, ALL, "--overlap", lane="GUESTS", a="timeout 60 sh -c 'until grep -q b ../ran; do sleep 0.05; done'",
                    b="sleep 1; touch ../ended", c="test -e ../ended")
+
+
+def guests(suite):
+    lanes = {"lane": "GUESTS", "lane_of_a": "GUESTS"}
+    with repository() as repo:
+        with suite.step("no job runs before the packages are installed, and no job may install another"):
+            repo.gives(1, [], says="could not be installed", apt="100")
+            repo.shell("rm ../installed")
+            repo.gives(1, ["a", "b"], "first", says="may not install absent-package.", a="grep -w user-mode-linux ../installed",
+                       b=f"{ROOT / INSTALLER} dpkg absent-package")
+            repo.gives(0, ["b"], "first", b=f"{ROOT / INSTALLER} dpkg")
+        with suite.step("--guests says how many jobs with guests run at once"):
+            repo.gives(2, [], "--guests", "0", says="from 1")
+            repo.commit({"source": "\n"})
+            repo.gives(0, ["a", "b"], "first", "--guests", "1", a="sleep 1; ! grep b ../ran", **lanes)
+            repo.commit({"source": "\n"})
+            repo.gives(0, ALL, "--guests", "2", a="timeout 60 sh -c 'until grep -q b ../ran; do sleep 0.05; done'",
+                       b="sleep 1; touch ../ended", c="test -e ../ended", **lanes)
+
+
+def packages_named_in(script):
+    """The strings that it passes to the installer or to a function that wraps it, and those of its lists of packages."""
+    def is_installer(word):
+        return isinstance(word, (ast.BinOp, ast.JoinedStr, ast.Name)) and re.search("install-packages|^INSTALL$", ast.unparse(word))
+
+    text = (ROOT / script).read_text()
+    for node in ast.walk(ast.parse(text)) if re.search(f"install-packages|{'|'.join(INSTALLING)}", text) else ():
+        words = node.args if isinstance(node, ast.Call) else node.elts if isinstance(node, ast.List) else []
+        if isinstance(node, ast.Assign) and re.fullmatch(r"(HOST_|STOCK_)?PACKAGES", ast.unparse(node.targets[0])):
+            words = node.value.values if isinstance(node.value, ast.Dict) else ast.walk(node.value)
+        elif not words or not (is_installer(words[0]) or isinstance(node, ast.Call) and ast.unparse(node.func) in INSTALLING):
+            continue
+        yield from (name for word in words if isinstance(word, ast.Constant) for name in word.value.split())
 
 
 def skip_over_corosync():
@@ -262,14 +311,23 @@ def real_jobs(suite):
                            ("roll-test_servers", Lane.GUESTS), ("postgresql", Lane.ALONE), ("fencing-test_patience", Lane.ALONE),
                            ("differential", Lane.BACKGROUND), ("system-test_corosync_provider.figures", Lane.SHARED)):
             expect(checks[name].lane is lane, name)
-        for pattern in (*release.ALONE, *release.COMPUTING):
+        for pattern in (*release.ALONE, *release.COMPUTING, *release.MANY_GUESTS):
             expect(fnmatch.filter(checks, pattern), f"no job is called {pattern}")
         expect([len(checks[name].builds) for name in ("fmt", "web-test_access", "web-test_availability")] == [0, 1, 2], "builds")
     with suite.step("the jobs that draw seeds or read the scheduler cases are marked"):
         for name, check in checks.items():
             text = "".join((ROOT / word).read_text() for word in check.job.command if word in scripts.paths - {OWN_PATH})
-            expect(check.draws_seeds == ("campaigns.seeds(" in text and not {"--first", "--seed"} & {*check.job.command}), name)
+            draws = "campaigns.seeds(" in text or 'add_argument("--first"' in text
+            expect(check.draws_seeds == (draws and not {"--first", "--seed"} & {*check.job.command}), name)
             expect(check.reads_suite == ("SYSTOLE_SUITE" in text or name in ("unit", "asan-core", "tsan")), name)
+    with suite.step("the packages that the jobs and the test beds install are among those that are installed first"):
+        used = {path for path in scripts.paths if not path.startswith(("tests/bench/", "tests/portability/", "tests/tools/"))}
+        beds = {f"tests/testbeds/{name}" for name in ("vmlab", "ipmi-bmc", "snmp-pdu")}
+        first = {*PACKAGES, *re.findall(r"^\w+ +(\S+)", (ROOT / "packaging/requirements.txt").read_text(), re.M)}
+        named = {re.sub(r"^postgresql-\d+$", "postgresql", name): script
+                 for script in used | beds for name in packages_named_in(script)}
+        expect({"booth", "vsftpd", "snmpd", "kmod"} <= set(named), f"only these were found: {sorted(named)}")
+        expect(not (missing := {name: script for name, script in named.items() if name not in first}), missing)
     with suite.step("every script with a deadline has a job that judges it"):
         imported = r"^from lab\.harness import (.*|\([^)]*)\bdeadline\b|harness\.deadline\("
         timed = {path.replace("tests/lab/scenarios/", "tests/system/test_")
@@ -326,4 +384,4 @@ def formatting(suite):
 
 
 if __name__ == "__main__":
-    main("release", sittings, overlap, false_passes, deadlines, campaigns, real_jobs, formatting, needs_programs=False)
+    main("release", sittings, overlap, guests, false_passes, deadlines, campaigns, real_jobs, formatting, needs_programs=False)

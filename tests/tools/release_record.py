@@ -31,7 +31,7 @@ class Lane(enum.Enum):
     """What may run beside a job."""
     BACKGROUND = enum.auto()  # It has no real clock, and takes the processor time that the others leave.
     SHARED = enum.auto()  # It runs beside other shared jobs.
-    GUESTS = enum.auto()  # Only the background runs beside it.
+    GUESTS = enum.auto()  # The background runs beside it, and as many jobs of its own lane as --guests allows.
     ALONE = enum.auto()
 
 

@@ -5,11 +5,13 @@ import os
 import pathlib
 import re
 import shutil
+import subprocess
 import sys
 from typing import Callable
 
 from . import history, results
 from .jobs import CORES, Job, Runner, Stage
+from .release_packages import PACKAGES
 from .release_record import Check, Lane, Record, State
 
 # Variables that substitute programs, build them differently, or choose among the cases.
@@ -20,6 +22,13 @@ PLACES_PER_CORE = 3  # A test with real daemons mostly waits, and takes one plac
 
 def uncommitted(root: pathlib.Path) -> list[str]:
     return history.git("--no-optional-locks", "status", "--porcelain", "--untracked-files=normal", root=root)
+
+
+def install_packages(root: pathlib.Path) -> None:
+    """From now on this machine's root stays as it is, because the guests of any job may see it."""
+    if subprocess.run([root / "tests/testbeds/install-packages", *PACKAGES], check=False).returncode != 0:
+        sys.exit("./dev test release: the packages of its jobs could not be installed")
+    os.environ["INSTALL_PACKAGES_FORBIDDEN"] = "1"
 
 
 def write_times(root: pathlib.Path) -> dict[str, int]:
@@ -80,7 +89,7 @@ def build_stages(checks: list[Check]) -> dict[str, Stage]:
     return stages
 
 
-def stages_of(checks: list[Check], late: list[Check], overlap: bool) -> list[Stage]:
+def stages_of(checks: list[Check], late: list[Check], overlap: bool, guest_jobs: int) -> list[Stage]:
     """The jobs of all parts, lane by lane. `late` grows while they run, and its jobs are repeated last."""
     builds = build_stages(checks)
 
@@ -95,8 +104,8 @@ def stages_of(checks: list[Check], late: list[Check], overlap: bool) -> list[Sta
         return [dataclasses.replace(job, environment=job.environment | {"SYSTOLE_DEADLINES": "1"}) for job in built(late)]
 
     background = Stage("background", jobs_in(Lane.BACKGROUND), background=True, after=tuple(builds.values()))
-    # It comes after the builds, because a build may install packages.
-    guests = Stage("guests", jobs_in(Lane.GUESTS), at_once=1, after=tuple(builds.values()), own_lane=overlap)
+    # It comes after the builds, because guests also see the build directories.
+    guests = Stage("guests", jobs_in(Lane.GUESTS), at_once=guest_jobs, after=tuple(builds.values()), own_lane=overlap)
     return [*builds.values(), background,
             Stage("shared", jobs_in(Lane.SHARED), at_once=PLACES_PER_CORE * CORES),
             guests,
@@ -104,7 +113,7 @@ def stages_of(checks: list[Check], late: list[Check], overlap: bool) -> list[Sta
             Stage("late", repetitions, at_once=1)]
 
 
-def run_due(record: Record, checks: list[Check], exact: bool, overlap: bool) -> None:
+def run_due(record: Record, checks: list[Check], exact: bool, overlap: bool, guest_jobs: int) -> None:
     if os.geteuid() != 0:
         sys.exit("./dev test release: run it as root, because many cases are skipped otherwise")
     if names := sorted(name for name in os.environ if SUBSTITUTING.fullmatch(name) and name not in HARMLESS):
@@ -127,7 +136,9 @@ def run_due(record: Record, checks: list[Check], exact: bool, overlap: bool) -> 
             sys.exit(f"./dev test release: SYSTOLE_SUITE must name the directory of the scheduler cases for {', '.join(readers)}")
         failed_builds = [build.check for build in record.builds(checks) if build.state is State.FAILED]
         print(f"{len(due)} of {len(checks)} jobs are due on {record.head[:8]}.", flush=True)
-        runner.run(stages_of(due + failed_builds, runner.late, overlap))
+        if due or failed_builds:
+            install_packages(record.root)
+        runner.run(stages_of(due + failed_builds, runner.late, overlap, guest_jobs))
     if runner.changed:
         sys.exit("\n".join(["./dev test release: stopped, with the earlier results kept, because this changed during a job:",
                             *runner.changed]))
