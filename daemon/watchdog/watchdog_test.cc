@@ -235,6 +235,18 @@ TEST(BackupTimer, OnlyTheFeedingOfASuccessorCallsAResetOff) {
   EXPECT_TRUE(second.deadline());
 }
 
+// The daemons of two releases share the file during an upgrade, so its layout must never change.
+TEST(BackupTimer, ItsFileIsTheDeadlineInNanoseconds) {
+  const FakeHost host;
+  BackupTimer timer(host.files.timer);
+  timer.restart(kFed, Seconds(5));
+  std::int64_t stored = 0;
+  ASSERT_EQ(std::filesystem::file_size(host.files.timer), sizeof(stored));
+  std::ifstream file(host.files.timer, std::ios::binary);
+  file.read(reinterpret_cast<char*>(&stored), sizeof(stored));
+  EXPECT_EQ(stored, 106'000'000'000);
+}
+
 TEST(BackupTimer, WithoutItsFileItEndsWithTheDaemon) {
   BackupTimer timer("/no/such/directory/timer");
   timer.restart(kFed, Seconds(5));

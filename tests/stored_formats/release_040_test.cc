@@ -1,9 +1,10 @@
-// What release 0.4.0 has stored (tests/fixtures/README.md) opens whole.
+// What releases 0.4.0 and 0.5.0 have stored (tests/fixtures/README.md) opens whole.
 #include <gmock/gmock.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "admin/operations/roll/roll_proof.h"
+#include "admin/operations/roll/roll_retreat.h"
 #include "agents/postgresql/archive/backlog.h"
 #include "agents/postgresql/repair.h"
 #include "agents/process/record.h"
@@ -583,6 +584,63 @@ TEST_F(Release040, TheSettingsInTheLoadBalancersLedgerAreRestored) {
   EXPECT_EQ(settings.values.size(), 7U);
   EXPECT_EQ(settings.values["sysctl net/ipv4/conf/all/arp_ignore"], "0");
   EXPECT_EQ(settings.values["address 10.77.0.100 on lo"], "no");
+}
+
+// --- Release 0.5.0. tests/system/test_stored_formats.py opens most of its files. --------------------------
+
+std::string of_release_050(const std::string& name) { return fixtures::content("../f1406bde/" + name); }
+
+TEST(Release050, ThePostgreSqlRecordWithAGapAndATimeWithoutArchiving) {
+  const std::string text(trimmed(of_release_050("postgresql/systole.record")));
+  const auto record = replication::Record::from(text).value();
+  EXPECT_EQ(record.histories, 2U);
+  EXPECT_THAT(record.gaps, ElementsAre(2U));
+  EXPECT_TRUE(record.debts.contains("archive in use"));
+  EXPECT_EQ(record.debts.at("hole of n2 (without archive_mode)").timeline, 2U);
+  EXPECT_EQ(record.text(), text);
+}
+
+TEST(Release050, ThePostgreSqlReportWithAGapAndAHole) {
+  const std::string text = of_release_050("postgresql/primary-report");
+  const auto report = replication::Report::from(text).value();
+  EXPECT_THAT(report.gaps, ElementsAre(2U));
+  EXPECT_EQ(report.holes.at("n2 (without archive_mode)"),
+            "00000002000000000000000C to 00000002000000000000000D");
+  EXPECT_EQ(report.text(), text);
+}
+
+TEST(Release050, TheAvailabilityRecordWithARestartAndARollout) {
+  using Event = availability::ClusterEvent;
+  const std::string content = fixtures::content("../cbbeef4b/availability");
+  const auto read = availability::read_file("availability", to_bytes(content)).value();
+  EXPECT_EQ(read.damaged_bytes, 0U);
+  std::vector<Event::Kind> kinds;
+  for (const auto& series : read.record.events())
+    for (const availability::Entry* entry : series.second)
+      if (const auto event = availability::cluster_event_of(*entry)) kinds.push_back(event->kind());
+  for (const Event::Kind kind : {Event::RESTART_ASKED, Event::ROLLOUT_BEGAN, Event::ROLLOUT_HALTED})
+    EXPECT_THAT(kinds, testing::Contains(kind));
+}
+
+std::vector<std::string> causes_in(const std::string& fixture, const std::string& resource) {
+  const auto read = availability::read_file(fixture, to_bytes(fixtures::content(fixture))).value();
+  std::vector<std::string> causes;
+  for (const availability::Entry* entry : read.record.states().at(resource)) causes.push_back(entry->cause);
+  return causes;
+}
+
+TEST(Release050, TheCausesOfARestartAndOfAProgramThatHasEnded) {
+  EXPECT_THAT(causes_in("../cbbeef4b/availability", "web"), testing::Contains(std::string("restart")));
+  EXPECT_THAT(causes_in("../f1406bde/availability-ended", "job"), testing::Contains(std::string("ended")));
+}
+
+TEST(Release050, ThePreferenceOfAHaltedRollEndsWithThatRoll) {
+  cib::Document halted = cib::Document::parse(of_release_050("retreat.xml")).value();
+  const pugi::xml_node constraints = halted.section("constraints");
+  ASSERT_TRUE(constraints.find_child_by_attribute("id", "systole-roll-back-server"));
+  crm::roll::end_retreats(crm::Configuration(halted.root()), std::nullopt);
+  EXPECT_FALSE(constraints.find_child_by_attribute("id", "systole-roll-back-server"));
+  EXPECT_TRUE(constraints.find_child_by_attribute("id", "home"));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -13,7 +14,9 @@ from lab.fencing.switch_lab import SECRETS
 from lab.harness import Cluster, Lab, Suite, binaries, expect, main, own_ring, wait_for
 
 FIXTURES = pathlib.Path(__file__).resolve().parents[1] / "fixtures"
+RELEASE_050 = FIXTURES / "f1406bde"
 PATIENCE = 60
+STOP_ALL = '<nvpair id="stop" name="stop-all-resources" value="true"/></cluster_property_set>'
 ASK_CONSOLE = """import sys, urllib.request
 request = urllib.request.Request("http://127.0.0.1:7630/api/v1/overview", headers={"Authorization": "Bearer " + sys.argv[1]})
 print(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request).status)"""
@@ -128,6 +131,70 @@ def agents_of_release_040(suite: Suite) -> None:
             expect(done.returncode == code, f"the monitor of {resource} returned {done.returncode}: {done.stderr}")
 
 
+@own_ring("a cluster_name of its own, and remembered voters")
+def disk_of_release_050(suite: Suite) -> None:
+    with suite.laboratory(1, start=False) as lab:
+        cluster = Cluster(lab, every=0.1)
+
+        def wait_output(command: str, *parts: str) -> None:
+            def output() -> str:
+                return lab.exec("n1", "sh", "-c", command).stdout
+            wait_for(lambda: all(map(output().__contains__, parts)), PATIENCE, f"{parts} from {command}", 0.2, last=output)
+
+        with suite.step("a node starts with the configuration, and health has both of its notices"):
+            shutil.copytree(RELEASE_050 / "disk", lab.shared("disk"), ignore=shutil.ignore_patterns("availability.set-aside-*"))
+            lab.exec("n1", "sh", "-ec", f"umask 077; cd /run/lab/disk; mkdir -p {CIB}; cp state/* /var/lib/systole; cp cib/* {CIB}",
+                     check=True)
+            configure(lab, ["n1"], "second", ["n1"])
+            lab.start("n1")
+            cluster.wait_online("n1", seconds=PATIENCE)
+            expect_only(cluster, "n1", "web")
+            wait_output("crm cluster health", '"first"', "an older cib.xml on n1")
+            wait_output("crm history log", "crm configure load")
+        with suite.step("the availability record is not set aside a second time"):
+            wait_output("crm availability", "web")
+            expect(not list(pathlib.Path(lab.disk("n1", "/var/lib/systole")).glob("availability.set-aside-*")), lab.log("n1"))
+        with suite.step("the node misses the voters that its corosync.conf does not have"):
+            lab.stop("n1")
+            shutil.copyfile(RELEASE_050 / "quorum-voters", lab.disk("n1", "/var/lib/systole/quorum-voters"))
+            lab.start("n1")
+            wait_output("crm cluster health", "It lacks n2, n3")
+
+
+def status_of_release_050(suite: Suite) -> None:
+    def says(cib: pathlib.Path, command: str, *parts: str) -> str:
+        tool, *words = shlex.split(command)
+        done = subprocess.run([f"{binaries()}/{tool}", *words], env=os.environ | {"CIB_file": str(cib)}, text=True,
+                              capture_output=True, check=False)
+        expect(all(part in done.stdout for part in parts), f"{command} lacks one of {parts}:\n{done.stdout}{done.stderr}")
+        return done.stdout
+
+    with suite.step("the tools read a request for a restart, a rollout, and a failed check of a device"):
+        says(RELEASE_050 / "restarts.xml", "crm status", "web is being restarted on n1",
+             "the rollout of shops has halted: the new version has failed on n1. The old version still runs on n2")
+        says(RELEASE_050 / "device-check.xml", "crm whatif 'n2 dies'", "the regular check of device spare has failed on n1")
+    with suite.step("a resource that has failed many times in a row is started when its pause ends"):
+        end = int(re.search(r'"brief_last_failure_0".* restart-at="(\d+)"', (RELEASE_050 / "restarts.xml").read_text())[1])
+        for moment in (end - 2, end + 2):
+            when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
+            said = says(RELEASE_050 / "restarts.xml", f"crm_simulate --live-check --run --set-datetime {when}")
+            expect((start := re.search(r"Start +brief.*", said)) and ("pause" in start[0]) == (moment < end), said)
+    with suite.step("the tools read the end of a program, and the timeouts that an agent has advised"):
+        says(RELEASE_050 / "ended.xml", "crm status", "Started n1 (ended)")
+        with tempfile.NamedTemporaryFile("w") as stopping:  # Both resources are to stop, and only one has advice.
+            stopping.write((RELEASE_050 / "ended.xml").read_text().replace("</cluster_property_set>", STOP_ALL, 1))
+            stopping.flush()
+            says(pathlib.Path(stopping.name), "crm_simulate --live-check --run --save-graph /dev/stdout",
+                 'CRM_meta_timeout="30000"', 'CRM_meta_timeout="20000"')
+    with suite.step("Process finds the end of its program in a record without a keeper"), tempfile.TemporaryDirectory() as run:
+        shutil.copytree(RELEASE_050 / "resource-agents", run, dirs_exist_ok=True)
+        variables = {"PATH": os.defpath, "HA_RSCTMP": run, "OCF_RESOURCE_INSTANCE": "job", "OCF_RESKEY_command": "/bin/sleep",
+                     "OCF_RESKEY_CRM_meta_interval": "10000"}
+        done = subprocess.run([f"{binaries()}/../resource.d/systole/Process", "monitor"], env=variables, text=True,
+                              capture_output=True, check=False)
+        expect(done.returncode == 7 and "exited with status 0" in done.stderr, done)
+
+
 if __name__ == "__main__":
     main("stored-formats", files_of_release_020, files_of_release_030, files_of_release_040, disk_of_release_040,
-         agents_of_release_040)
+         agents_of_release_040, disk_of_release_050, status_of_release_050)
