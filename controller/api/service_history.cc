@@ -152,11 +152,21 @@ void Service::State::history(const ipc::HistoryRequest& body, const Reply& reply
     return members_history(body, reply);
   reply.arm();
   if (body.entry() != 0) return history_entry(body, reply);
-  node.journal().read_history(most_listed(body),
-                              [reply](const Result<std::vector<cib::JournalEntry>>& entries) {
-                                if (!entries) return reply(fail(entries.error()));
-                                reply(history_response(*entries));
-                              });
+  // A CIB that has just been taken over may not be on the disk yet, and the list would end before the missed
+  // changes without a sign of them. The wait is limited, because a full disk never takes that CIB.
+  const auto list = [self = shared_from_this(), most = most_listed(body), reply,
+                     latest = ports.clock->now() + Seconds(3)](this const auto& again) -> void {
+    if (self->over) return;
+    if (!self->node.cib().is_journaled() && self->ports.clock->now() < latest) {
+      self->ports.timers->after(Milliseconds(20), [again] { again(); });
+      return;
+    }
+    self->node.journal().read_history(most, [reply](const Result<std::vector<cib::JournalEntry>>& entries) {
+      if (!entries) return reply(fail(entries.error()));
+      reply(history_response(*entries));
+    });
+  };
+  list();
 }
 
 void Service::State::history_entry(const ipc::HistoryRequest& body, const Reply& reply) {
