@@ -186,6 +186,15 @@ def idle_actions(suite, user):
             picture(browser, "standby-harm")
 
 
+def deletions(suite, user):
+    with suite.step("the undo of a deletion says that the resource comes back stopped"):
+        alice = user.console.login("alice")
+        crm(user, "configure", "primitive", "old", "ocf:pacemaker:Dummy")
+        alice.act({"action": "delete", "resource": "old", "stop": True})
+        reasons = alice.post("/api/v1/preview", {"action": "undo"})["unaffected"]
+        expect(reasons == ["old stays stopped, because its target-role is Stopped"], reasons)
+
+
 def rolls(suite, user):
     browser, cluster = user.browser, user.console.cluster
     flag = flagged_agent.flag(cluster.lab, "web", "start", "n1")
@@ -354,8 +363,8 @@ def split(suite, user):
         picture(browser, "split")
 
 
-PARTS = (restarts, rollouts, moves, idle_actions, rolls, drills, advice, primaries, standbys, single_failures, node_entries,
-         fencing, split)
+PARTS = (restarts, rollouts, moves, idle_actions, deletions, rolls, drills, advice, primaries, standbys, single_failures,
+         node_entries, fencing, split)
 
 
 def true_pages(suite):
