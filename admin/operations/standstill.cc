@@ -201,8 +201,9 @@ class StandstillFinder {
                           : node_is(node, &pengine::NodeStatus::maintenance) ? "is in maintenance"
                                                                              : nullptr;
       all.push_back({cli::printable(fmt::format(
-          "No resource runs on {}, and none goes there, because {}", node,
-          state != nullptr ? fmt::format("the node {}", state) : "the cluster prefers it for none"))});
+          "No resource runs on {}, and {}", node,
+          state != nullptr ? fmt::format("none will go there while it {}", state)
+                           : "the cluster prefers it for none"))});
     }
     if (!concern_.nodes.empty()) return;
     if (reasons_.maintenance_mode) all.push_back({"The cluster is in maintenance mode"});

@@ -144,7 +144,7 @@ def guest_node(suite):
             judge.check(of_node("online", "guest"), "Start inside")
             judge.check(on("stop", "vm"), "Stop inside", "Stop vm")
             judge.check(on("start", "vm"), "Start vm", "Start inside")
-            judge.check(on("restart", "vm"), "Stop inside", "Stop vm", "Start vm", "Start inside")
+            judge.check(on("restart", "vm"), "Restart vm", "Restart inside")
             judge.check(on("move", "vm", node="n3"), "Move vm", "Restart inside")
             judge.check(on("clear", "vm"), "Move vm", "Restart inside")
             judge.check(on("refresh", "vm"), assumes="probes")

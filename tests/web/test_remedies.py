@@ -165,7 +165,8 @@ def no_primary(suite):
         with suite.step("each fail count stands beside its node"):
             cluster.crm("n1", "node", "status-attr", "n2", "set", "master-pg", "100")
             wait_for(lambda: len(cluster.view("n1").failures) > 1, PATIENCE, "failures on two nodes")
-            cluster.crm("n1", "-w", "resource", "demote", "db")
+            cluster.crm("n1", "resource", "demote", "db")  # With -w, a promotion that fails just then would fail it.
+            cluster.idle("n1")
             counts = {"n1": "7", "n2": "300", "n3": "7"}
             for node, amount in counts.items():
                 cluster.crm("n1", "node", "status-attr", node, "set", "fail-count-pg#promote_0", amount)
