@@ -67,7 +67,18 @@ void Board::recall_servers(ipc::Memory& memory) const {
     copy.set_state(static_cast<ipc::Memory::Copy::State>(server->told.state()));
     copy.set_since(server->since);
     if (server->told.has_lag_seconds()) copy.set_lag_seconds(server->told.lag_seconds());
-    if (const auto bytes = bytes_behind(server->told)) copy.set_lag_bytes(*bytes);
+    const auto bytes = bytes_behind(server->told);
+    if (bytes && copy.state() == ipc::Memory::Copy::REPLICATING) copy.set_lag_bytes(*bytes);
+    // A Redis replica that its primary refuses asks again each second, and calls each try a synchronization.
+    const auto is_its_primary = [&](const auto& other) {
+      return other.first.first == place.first && other.second != nullptr &&
+             other.second->told.state() == ipc::exam::Server::PRIMARY;
+    };
+    if (copy.state() == ipc::Memory::Copy::SYNCING && !bytes &&
+        std::ranges::any_of(servers, is_its_primary)) {
+      copy.set_state(ipc::Memory::Copy::BROKEN);
+      copy.set_detail("the primary does not serve it");
+    }
   }
 }
 

@@ -89,5 +89,22 @@ TEST_F(StandbyBoard, OnlyReplicationEndsTheTimeOfABrokenReplica) {
   EXPECT_EQ(since_after(ipc::exam::Server::REPLICATING, 25), 25);
 }
 
+TEST_F(StandbyBoard, AReplicaSynchronizesOnlyIfItsPrimarySaysSoToo) {
+  ipc::exam::Results replica, primary;
+  replica.add_servers()->set_state(ipc::exam::Server::SYNCING);
+  replica.mutable_servers(0)->add_addresses("fd00::2");
+  primary.add_servers()->set_state(ipc::exam::Server::PRIMARY);
+  board_.take("n2", replica, 1);
+  const auto state = [&] {
+    board_.take("n1", primary, 1);
+    ipc::Memory memory;
+    board_.recall(memory, Board::Detail::kProblems);
+    return memory.copies(1).state();
+  };
+  EXPECT_EQ(state(), ipc::Memory::Copy::BROKEN);
+  (*primary.mutable_servers(0)->mutable_behind())["fd00::2"] = 100;
+  EXPECT_EQ(state(), ipc::Memory::Copy::SYNCING);
+}
+
 }  // namespace
 }  // namespace systole::controller::standby

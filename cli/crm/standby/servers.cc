@@ -57,9 +57,7 @@ void read_mysql_replica(Fields fields, Server& server) {
 
 void read_redis_replica(Fields fields, Server& server) {
   if (fields["role"] != "slave") return set_broken(server, "it has no source");
-  // A replica that the primary refuses asks again each second, and calls each try a synchronization.
-  if (fields["master_sync_in_progress"] == "1" && fields["master_sync_total_bytes"] != "-1")
-    return server.set_state(Server::SYNCING);
+  if (fields["master_sync_in_progress"] == "1") return server.set_state(Server::SYNCING);
   if (fields["master_link_status"] != "up") return set_broken(server, "its link to the primary is down");
   server.set_state(Server::REPLICATING);
 }
@@ -99,7 +97,7 @@ void read_primary(ServerKind kind, std::string_view answer, Server& server) {
   const auto written = leading_number<std::int64_t>(fields["master_repl_offset"]);
   for (const auto& [name, text] : fields) {
     Fields replica = fields_of(text, ",", '=');
-    if (name.starts_with("slave") && replica["state"] == "online")
+    if (name.starts_with("slave") && !replica["ip"].empty())
       (*server.mutable_behind())[std::string(replica["ip"])] =
           std::max<std::int64_t>(0, written - leading_number<std::int64_t>(replica["offset"]));
   }

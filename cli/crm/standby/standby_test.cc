@@ -89,10 +89,6 @@ TEST(ServerAnswers, OfRedis) {
   EXPECT_EQ(replica_saying(kRedis, "role:slave\r\nmaster_link_status:down\r\nmaster_sync_in_progress:1\r\n")
                 .state(),
             ipc::exam::Server::SYNCING);
-  EXPECT_EQ(
-      replica_saying(kRedis, "role:slave\r\nmaster_sync_in_progress:1\r\nmaster_sync_total_bytes:-1\r\n")
-          .state(),
-      ipc::exam::Server::BROKEN);
   ipc::exam::Server primary;
   read_primary(
       kRedis,
