@@ -329,6 +329,9 @@ TEST(Merge, AnOperationStaysTheSameWhenItsIntervalChanges) {
   EXPECT_TRUE(merged.conflicts.empty());
   EXPECT_EQ(merged.text, after(updating(head + "interval=20s timeout=5s")));
   EXPECT_EQ(merge(updating(head + "interval=20s"), updating(head + "interval=30s")).conflicts.size(), 1U);
+  const auto levels = merge(updating(head + "interval=20s OCF_CHECK_LEVEL=10"),
+                            updating(head + "interval=10s OCF_CHECK_LEVEL=10"));
+  EXPECT_EQ(levels.text, after(updating(head + "interval=20s OCF_CHECK_LEVEL=10")));
 }
 
 TEST(Merge, BothMayAddTheFirstValueOfASet) {

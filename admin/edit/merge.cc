@@ -32,7 +32,9 @@ Keyed keyed(pugi::xml_node parent) {
   std::map<std::string, int> counts;
   for (const auto child : elements(parent)) {
     std::string key(name_of(child));
-    const string_view id = attr(child, "id");
+    // The ids within an operation are made from its interval.
+    const bool is_in_op = name_of(parent) == "op" || name_of(parent.parent()) == "op";
+    const string_view id = attr(child, is_in_op ? "name" : "id");
     // A reference may stand beside its target, or beside another reference to it.
     if (id.empty()) key.append("@").append(attr(child, "id-ref"));
     key += '#' + (id.empty() ? std::to_string(counts[key]++) : std::string(id));

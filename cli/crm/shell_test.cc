@@ -307,7 +307,7 @@ TEST_F(ShellTest, AConflictIsNamedAndNothingIsCommitted) {
   run_ok("resource param a set fake 3");
   console_.all.clear();
   EXPECT_FALSE(shell.run_line("commit"));
-  EXPECT_NE(console_.all.find("ERROR: conflict in a: nvpair a-instance_attributes-fake: value was set to '2' "
+  EXPECT_NE(console_.all.find("ERROR: conflict in a: fake was set to '2' "
                               "here and to '3' meanwhile"),
             std::string::npos)
       << console_.all;

@@ -55,7 +55,8 @@ TEST(Reapply, ReportsAConflictAndChangesNothing) {
                      reapply_cib(reapply_primitive("a", {{"x", "1"}}) + reapply_primitive("b")));
   auto live = reapply_cib(reapply_primitive("a", {{"x", "2"}}));
   const std::string before = live.serialize();
-  EXPECT_THAT(merge_dropped(change, live), testing::ElementsAre(testing::HasSubstr("nvpair x")));
+  EXPECT_THAT(merge_dropped(change, live),
+              testing::ElementsAre(testing::HasSubstr("x was set to '1' here and to '2' meanwhile")));
   EXPECT_EQ(live.serialize(), before);
 }
 
