@@ -156,8 +156,9 @@ class IdleConstraints {
   std::string against_earlier_colocation(pugi::xml_node constraint, const NamedPair& pair) {
     const int score = cib::parse_score(attr(constraint, "score"), 0);
     if (std::abs(score) < cib::kInfiniteScore) return {};
-    const auto side = [](const NamedResource& each) {
-      return fmt::format("{} {}", attr(each.resource, "id"), each.manner == "Started" ? "" : each.manner);
+    const auto side = [&](const NamedResource& each) {
+      return fmt::format("{} {} {}", attr(each.resource, "id"), each.manner == "Started" ? "" : each.manner,
+                         constraint.attribute("node-attribute").as_string("#uname"));
     };
     const pugi::xml_node earlier =
         mandatory_.try_emplace({side(pair.first), side(pair.second)}, constraint).first->second;
