@@ -79,6 +79,8 @@ Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::J
         undone.insert(std::move(author.undoes));
         continue;
       }
+    } else if (entry.entry == 0 && !entry.note.empty() && &entry != &entries.back()) {
+      return not_one_change(entry);  // It stands for changes that this node's disk has refused.
     } else if (&entry == &entries.back()) {
       break;  // The journal begins with a whole CIB.
     }

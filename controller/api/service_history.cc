@@ -30,10 +30,28 @@ ipc::JournalVersion& list_entry(const cib::JournalEntry& entry, Response& respon
   return version;
 }
 
-Response history_response(const std::vector<cib::JournalEntry>& entries) {
+// Names the versions after `previous` up to the entry's in its note, so that other members are asked for
+// them.
+void name_gap(cib::JournalEntry& entry, const cib::Version& previous) {
+  const cib::Version first{previous.admin_epoch, previous.epoch + 1},
+      last{entry.version.admin_epoch, entry.version.epoch};
+  if (last < first) return;
+  const std::string note = cib::adopted_note("", cib::HistoryGap{first, last, ""});
+  entry.note += note.substr(cib::note_without_gap(note).size());
+}
+
+// A disk that refuses changes makes the journal miss them, although the node is a member. `newest` stands for
+// the configuration that the node has.
+Response history_response(std::vector<cib::JournalEntry> entries, cib::JournalEntry newest,
+                          std::size_t most) {
+  for (std::size_t i = 0; i + 1 < entries.size(); ++i)
+    if (entries[i].note.starts_with("written again")) name_gap(entries[i], entries[i + 1].version);
+  if (!entries.empty()) name_gap(newest, entries.front().version);
+  if (cib::gap_in_note(newest.note)) entries.insert(entries.begin(), std::move(newest));
   Response response;
   const std::vector<bool> lost = cib::lost_entries(entries);
-  for (std::size_t i = 0; i < entries.size(); ++i) list_entry(entries[i], response).set_lost(lost[i]);
+  for (std::size_t i = 0; i < std::min(entries.size(), most); ++i)
+    list_entry(entries[i], response).set_lost(lost[i]);
   return response;
 }
 
@@ -161,9 +179,13 @@ void Service::State::history(const ipc::HistoryRequest& body, const Reply& reply
       self->ports.timers->after(Milliseconds(20), [again] { again(); });
       return;
     }
-    self->node.journal().read_history(most, [reply](const Result<std::vector<cib::JournalEntry>>& entries) {
+    cib::JournalEntry newest;
+    newest.version = self->node.cib().document().version();
+    newest.when = self->ports.clock->wall();
+    newest.note = "not on this node's disk";
+    self->node.journal().read_history(most, [=](const Result<std::vector<cib::JournalEntry>>& entries) {
       if (!entries) return reply(fail(entries.error()));
-      reply(history_response(*entries));
+      reply(history_response(*entries, newest, most));
     });
   };
   list();

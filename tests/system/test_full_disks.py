@@ -69,5 +69,32 @@ def full_disks(suite):
     return None
 
 
+def history_beside_a_full_disk(suite):
+    with suite.laboratory(3, state_size="60m") as lab:
+        if lab.lab["mode"] != "root":
+            return suite.skip("the history beside a full disk", "it needs root, to resize the nodes' file systems")
+        cluster = Cluster(lab)
+
+        def undo_deletes(name):
+            said = cluster.crm("n3", "configure", "undo", "--dry-run").stdout
+            expect(f"- primitive {name} " in said, said)
+
+        cluster.wait_online(*lab.names)
+        cluster.load("n1", "property stonith-enabled=false", "primitive old ocf:pacemaker:Dummy")
+        with suite.step("a node whose disk refuses changes undoes the newest one, which another member supplies"):
+            lab.stop("n3")
+            fill(lab, "n3")
+            lab.start("n3")
+            cluster.wait_online(*lab.names)
+            wait_for(lambda: large_change(lab) and "Could not store" in lab.log("n3"), 60, "a refused change")
+            cluster.load("n1", "primitive new ocf:pacemaker:Dummy")
+            undo_deletes("new")
+        with suite.step("it does so too when its disk has room again"):
+            lab.exec("n3", "sh", "-c", f"rm -f {' '.join(FILLERS)}; mount -o remount,nr_inodes=10000 /var/lib/systole", check=True)
+            wait_for(lambda: "is sick" not in health(lab).stdout and "is full" not in health(lab).stdout, 60, "a working disk")
+            undo_deletes("new")
+    return None
+
+
 if __name__ == "__main__":
-    main("full-disks", full_disks)
+    main("full-disks", full_disks, history_beside_a_full_disk)

@@ -5,19 +5,15 @@
 #include "admin/changes/change_summary.h"
 #include "admin/changes/sides.h"
 #include "admin/language/xml.h"
+#include "cib/reading/resources.h"
 
 namespace systole::web {
 namespace {
 
-bool is_resource(pugi::xml_node element) {
-  constexpr std::string_view kKinds[] = {"primitive", "group", "clone", "master", "bundle"};
-  return std::ranges::contains(kKinds, crm::name_of(element));
-}
-
 std::set<std::string> resources_in(pugi::xml_node resource, const std::string& id) {
   std::set<std::string> ids{id};
   for (const pugi::xml_node member : resource.children())
-    if (is_resource(member)) ids.merge(resources_in(member, member.attribute("id").value()));
+    if (cib::is_resource(member)) ids.merge(resources_in(member, member.attribute("id").value()));
   return ids;
 }
 
@@ -35,10 +31,10 @@ std::string constraint_at(std::string_view path) {
 
 Subject::Subject(const cib::Document& configuration, std::string id) : id_(std::move(id)) {
   pugi::xml_node resource = configuration.section("resources").find_node([this](pugi::xml_node element) {
-    return is_resource(element) && id_ == element.attribute("id").value();
+    return cib::is_resource(element) && id_ == element.attribute("id").value();
   });
   own_ = resources_in(resource, id_);
-  while (is_resource(resource.parent())) {
+  while (cib::is_resource(resource.parent())) {
     resource = resource.parent();
     containers_.emplace_back(resource.attribute("id").value());
   }

@@ -7,7 +7,7 @@ export type HistoryEvent = { time: number; text: string } & (
   | {
       kind: "change";
       version: string;
-      entry: number;
+      journal_entry: number;
       journal: string;
       lost: boolean;
       author: string;
