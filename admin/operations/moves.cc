@@ -60,7 +60,8 @@ std::vector<pugi::xml_node> moves_of(const Configuration& configuration, const s
   return found;
 }
 
-// Those of its group and of the group's other members too, because all of them go to one node.
+// With the preferences of its group and of the group's other members, because all of them go to one node.
+// Their bans stay: a ban holds until it is cleared.
 std::vector<pugi::xml_node> moves_beside(const Change& change, const std::string& resource, WallTime now) {
   const Configuration configuration = change.configuration();
   const pugi::xml_node own = configuration.find_resource(resource), top = cib::top_resource(own);
@@ -70,7 +71,8 @@ std::vector<pugi::xml_node> moves_beside(const Change& change, const std::string
   std::vector<pugi::xml_node> found = moves_of(configuration, "");
   std::erase_if(found, [&](pugi::xml_node constraint) {
     const pugi::xml_node other = configuration.find_resource(attr(constraint, "rsc"));
-    return other != own && (!other || cib::top_resource(other) != top || (!is_together && own != top));
+    return other != own && (!other || !attr(constraint, "id").starts_with("cli-prefer-") ||
+                            cib::top_resource(other) != top || (!is_together && own != top));
   });
   return found;
 }

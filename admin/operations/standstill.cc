@@ -10,6 +10,7 @@
 #include "admin/findings/outage_words.h"
 #include "admin/operations/disruption/expectation.h"
 #include "base/text.h"
+#include "cib/document/values.h"
 #include "cib/reading/resources.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/prediction/marks.h"
@@ -45,7 +46,8 @@ class StandstillFinder {
     for (const std::string& id : order | std::views::take(cli::kMostDetailedOutages))
       look_at(id, concerned.at(id));
     std::vector<Standstill> all;
-    for (const Statement& each : statements_) all.push_back({cli::printable(each.text()), each.hinders});
+    for (const Statement& each : statements_)
+      all.push_back({cli::printable(each.text()), each.hinders && !concern_.asks_for_standstill});
     if (concern_.resources.empty()) add_surroundings(all);
     return all;
   }
@@ -200,10 +202,10 @@ class StandstillFinder {
                           : node_is(node, &pengine::NodeStatus::standby)     ? "is in standby"
                           : node_is(node, &pengine::NodeStatus::maintenance) ? "is in maintenance"
                                                                              : nullptr;
-      all.push_back({cli::printable(fmt::format(
-          "No resource runs on {}, and {}", node,
-          state != nullptr ? fmt::format("none will go there while it {}", state)
-                           : "the cluster prefers it for none"))});
+      all.push_back(
+          {cli::printable(fmt::format("No resource runs on {}, and {}", node,
+                                      state != nullptr ? fmt::format("none will go there while it {}", state)
+                                                       : "the cluster prefers it for none"))});
     }
     if (!concern_.nodes.empty()) return;
     if (reasons_.maintenance_mode) all.push_back({"The cluster is in maintenance mode"});
@@ -227,7 +229,12 @@ class StandstillFinder {
 
 Concern concern_of(const Operation* operation, const Change& change) {
   Concern concern;
-  const auto add_names = [&](const auto& request) {
+  const auto add_names = [&]<typename Request>(const Request& request) {
+    if constexpr (std::is_same_v<Request, NodeMaintenance> || std::is_same_v<Request, ClusterMaintenance>)
+      concern.asks_for_standstill = request.on;
+    if constexpr (std::is_same_v<Request, SetMeta>)
+      concern.asks_for_standstill = (request.name == "maintenance" && cib::is_true(request.value)) ||
+                                    (request.name == "is-managed" && cib::is_false(request.value));
     if constexpr (requires { request.resources; }) concern.resources.append_range(request.resources);
     if constexpr (requires { request.resource; }) concern.resources.push_back(request.resource);
     if constexpr (requires { request.nodes; }) concern.nodes.append_range(request.nodes);

@@ -8,8 +8,9 @@ namespace systole::crm {
 
 struct Concern {
   Words resources = {};
-  Words nodes = {};      // They stand for what runs there, unless there are resources.
-  Words explained = {};  // Resources of which a warning tells already.
+  Words nodes = {};                  // They stand for what runs there, unless there are resources.
+  Words explained = {};              // Resources of which a warning tells already.
+  bool asks_for_standstill = false;  // As the beginning of a maintenance does. Nothing hinders that.
 };
 // `operation` may be null.
 Concern concern_of(const Operation* operation, const Change& change);

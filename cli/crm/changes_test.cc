@@ -136,8 +136,8 @@ TEST_F(ChangesTest, AMoveReplacesThoseOfItsGroupUnlessTheMembersRunApart) {
   crm("configure\nprimitive ip Dummy\ngroup g ip web\n");
   settle();
   crm("resource move web node2 force\nresource ban ip node3");
-  crm("resource move g node3 force");
-  EXPECT_THAT(shown(), testing::AllOf(Not(HasSubstr("cli-prefer-web")), Not(HasSubstr("cli-ban-ip"))));
+  EXPECT_THAT(crm("resource move g node3 force"), HasSubstr("cli-ban-ip-on-node3"));
+  EXPECT_THAT(shown(), testing::AllOf(Not(HasSubstr("cli-prefer-web")), HasSubstr("cli-ban-ip")));
   EXPECT_THAT(crm("resource move ip node2 force"), HasSubstr("It replaces the constraint cli-prefer-g"));
   crm("resource meta g set collocated false");
   EXPECT_THAT(crm("resource move web node3 force"), Not(HasSubstr("It replaces")));

@@ -371,7 +371,7 @@ TEST_F(Restarts, TheCrashOfAnInstanceBeforeItsTurnHaltsNoRollingRequest) {
   EXPECT_EQ(wait(1), restart_of("shop", "node3"));
   EXPECT_THAT(health(), Not(HasSubstr("has halted")));
   EXPECT_EQ(wait(31), restart_of("shop", "node2"));
-  wait(100);
+  EXPECT_THAT(wait(100), IsEmpty());
   EXPECT_FALSE(has_notes());
 }
 
