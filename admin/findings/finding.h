@@ -44,7 +44,7 @@ struct Fix {
 
 struct Finding {
   enum class Grade { kGood, kNote, kWrong };  // kNote: works, but a person should know.
-  // docs/guide/monitoring.md describes each. No finding of health that is wrong has the kind kOther.
+  // docs/reference/findings.md has each. No finding of health that is wrong has the kind kOther.
   enum class Kind {
     kOther,
     kUnfenceable,

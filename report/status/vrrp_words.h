@@ -10,7 +10,7 @@ namespace systole::cli {
 // "n1 is in FAULT (check): the script exited with 1: Connection refused"
 std::string vrrp_condition_text(const pengine::VrrpCondition& condition);
 
-// Adds one element "vrrp", as docs/guide/monitoring.md describes it.
+// Adds one element "vrrp", as docs/reference/findings.md describes it.
 void add_vrrp_condition(pugi::xml_node parent, const pengine::VrrpCondition& condition);
 // Those of the nodes and resources that a status with these options shows.
 std::vector<pengine::VrrpCondition> shown_vrrp_conditions(const StatusData& data);

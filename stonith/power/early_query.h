@@ -1,6 +1,6 @@
 // EarlyQuery: asks the power devices about members that have fallen silent, and has the ring drop them before
 // the token expires if they are off. It never fences, and its readings never count as fencing: the node is
-// lost sooner, and is then fenced like any other. See docs/reference/early-power-query.md.
+// lost sooner, and is then fenced like any other. See docs/reference/fencer.md.
 #pragma once
 
 #include <functional>
