@@ -276,7 +276,7 @@ def plan_parts(parts: list[str]) -> Plan:
         plan.real("conformance", scripts_in("conformance"))
     if "browser" in parts and "web" not in parts:
         jobs = [job_of("tests/web/test_previews.py", "", "members"), job_of("tests/web/test_browser.py", "", "failover"),
-                job_of("tests/web/test_disruptions.py", "", "disruptions")]
+                job_of("tests/web/test_disruptions.py", "", "disruptions"), job_of("tests/web/test_two_admins.py", "", "forms")]
         plan.add("browser", jobs, plan.programs(), at_once=1)
     if "readme" in parts and "servers" not in parts:
         plan.add("readme", [job_of("tests/servers/test_real_servers.py", "", "readme_web_server")], plan.programs())

@@ -63,10 +63,12 @@ def failover(suite):
             user.log_out()
             user.log_in("bob")
             browser.find(".status-bar", "Read-only")
-            user.pick("app", "Stop")
+            expect(not browser.visible("button", "Actions for"), browser.page_text())
+            user.visit("edit?id=app")
+            browser.fill("input[name=description]", "by bob" + ENTER)
             browser.find("dialog [role=alert]", "Permission denied")
             browser.click("button[name=confirm][aria-disabled=true]")
-            expect("Stopped" not in user.configuration(), user.configuration())
+            expect("by bob" not in user.configuration(), user.configuration())
 
 
 def keyboard_only(suite):

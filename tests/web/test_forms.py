@@ -81,6 +81,20 @@ def protections(suite):
             warns("together demands the opposite")
 
 
+def read_only(suite):
+    rights = ("role viewer read cib", "acl_target bob viewer", "property enable-acl=true")
+    with visiting(suite, "primitive a ocf:pacemaker:Dummy params op_sleep=never", *rights) as (user, browser, _):
+        with suite.step("a user who may change nothing is offered no action and no form"):
+            user.log_in("bob")
+            for page, content in (("overview", "[aria-label=Failures]"), ("resource?id=a", "[aria-label=Definition] pre"),
+                                  ("node?name=n1", "[aria-label=Attributes]"), ("settings", "[aria-label=Constraints]")):
+                user.visit(page)
+                browser.find(content)
+                for label in ("Actions for", "Clean up", "Stop", "Standby", "Fence", "Add", "Create"):
+                    expect(not browser.visible("main button, main a.button", label), f"{page} offers {label}")
+                inspect_page(browser, f"read-only-{page}")
+
+
 def attribute_set(element, name, values, first=""):
     pairs = "".join(f'<nvpair id="{name}-{key}" name="{key}" value={quoteattr(value)}/>' for key, value in values.items())
     return f'<{element} id="{name}">{first}{pairs}</{element}>'
@@ -177,4 +191,4 @@ def one_field(suite):
 
 if __name__ == "__main__":
     with CLEANUP:
-        main("forms", redfish, protections, one_field)
+        main("forms", redfish, protections, read_only, one_field)

@@ -19,7 +19,7 @@ struct PreviewToken {
   std::string circumstances;  // The configuration's version and the membership.
   std::string effect;         // The steps of the transition that it causes.
 
-  std::string shown;  // Its Effects, between hyphens.
+  std::string shown = {};  // The digests of each Effect, between hyphens.
 
   std::string text() const { return fmt::format("{}.{}.{}.-{}", subject, circumstances, effect, shown); }
 
@@ -47,33 +47,45 @@ std::string effect_of(const std::vector<crm::ForecastStep>& steps) {
   return salted_digest(fmt::format("{}", fmt::join(caused, "\n")));
 }
 
-// What an action would do to services and nodes, as short digests. A service that keeps crashing is started,
-// recovered or moved, depending on the moment, so those steps have the same digest.
-struct Effects {
-  std::set<std::string> all, disruptive;
-
-  Effects(const Trial& trial, const std::vector<crm::ForecastStep>& steps, const Json& request) {
-    if (!trial.predictable()) add("unknown", true);
-    for (const cli::Finding& harm : harms_of(trial.assessment()))
-      add(fmt::format("harm {} {}", harm.kind_name(), harm.object), true);
-    for (const auto& [step, caused, unfenceable] : steps) {
-      if (!caused) continue;
-      const bool is_asked_for = request.value("action", "") == "stop" && step.reason == "target-role";
-      add(is_one_of(step.action, "Start Recover Restart Move Migrate")
-              ? fmt::format("runs {} {}", step.resource, step.blocked)
-              : fmt::format("{} {} {} {}", step.action, cib::without_instance(step.resource), step.from,
-                            step.to),
-          !is_asked_for && !is_one_of(step.action, "Start Recover Reload"));
-    }
-  }
-
- private:
-  void add(const std::string& effect, bool disrupts) {
-    constexpr std::size_t kDigits = 10;
-    const std::string& digest = *all.insert(salted_digest(effect).substr(0, kDigits)).first;
-    if (disrupts) disruptive.insert(digest);
-  }
+// Something that an action would do to a service or a node, as short digests.
+struct Effect {
+  std::string digest;
+  bool disrupts = true;
+  std::string resource = {}, loose_digest = {};  // Only for a step after which the resource runs.
 };
+
+std::vector<Effect> effects_of(const Trial& trial, const std::vector<crm::ForecastStep>& steps,
+                               const Json& request) {
+  constexpr std::size_t kDigits = 10;
+  const auto digest = [](const std::string& text) { return salted_digest(text).substr(0, kDigits); };
+  std::vector<Effect> effects;
+  if (!trial.predictable()) effects.push_back({digest("unknown")});
+  for (const cli::Finding& harm : harms_of(trial.assessment()))
+    effects.push_back({digest(fmt::format("harm {} {}", harm.kind_name(), harm.object))});
+  for (const auto& [step, caused, unfenceable] : steps) {
+    if (!caused) continue;
+    const std::string id(cib::without_instance(step.resource));
+    const bool is_asked_for = request.value("action", "") == "stop" && step.reason == "target-role";
+    Effect& effect =
+        effects.emplace_back(digest(fmt::format("{} {} {} {} {}", step.action, id, step.from,
+                                                step.action == "Promote" ? step.to : "", step.blocked)),
+                             !is_asked_for && !is_one_of(step.action, "Start Reload"));
+    if (!is_one_of(step.action, "Start Recover Restart Move Migrate")) continue;
+    effect.resource = id;
+    effect.loose_digest = digest(fmt::format("{} {}", step.resource, step.blocked));
+  }
+  return effects;
+}
+
+// A service that keeps crashing is started, recovered or moved, depending on the moment. For one that has
+// failed, the preview of one of those steps therefore covers the others.
+bool has_new_disruption(const Trial& trial, const std::vector<Effect>& effects, const std::string& shown) {
+  const std::set<std::string> failed = trial.failed_resources();
+  return std::ranges::any_of(effects, [&](const Effect& effect) {
+    return effect.disrupts && !shown.contains(effect.digest) &&
+           !(failed.contains(effect.resource) && shown.contains(effect.loose_digest));
+  });
+}
 
 Json transition_json(const std::vector<crm::ForecastStep>& steps) {
   Json list = Json::array();
@@ -150,8 +162,7 @@ Result<void> still_as_previewed(const Trial& trial, const PreviewToken& token, c
         Errc::kConflict,
         "What this action applies to has changed since the preview. Nothing was done; preview it again");
   const auto steps = trial.steps();
-  const auto was_shown = [&](const std::string& digest) { return token.shown.contains(digest); };
-  if (!std::ranges::all_of(Effects(trial, steps, request).disruptive, was_shown) ||
+  if (has_new_disruption(trial, effects_of(trial, steps, request), token.shown) ||
       (trial.circumstances() != token.circumstances && effect_of(steps) != token.effect))
     return fail(
         Errc::kConflict,
@@ -167,8 +178,9 @@ Result<Json> preview(const Actor& actor, const Json& request) {
   if (!trial) return fail(trial.error());
   if (const auto& harm = trial->assessment().refusal) return refusal_json(*trial, *harm);
   const auto steps = trial->steps();
-  const PreviewToken token{trial->subject(), trial->circumstances(), effect_of(steps),
-                           fmt::format("{}", fmt::join(Effects(*trial, steps, request).all, "-"))};
+  PreviewToken token{trial->subject(), trial->circumstances(), effect_of(steps)};
+  for (const Effect& effect : effects_of(*trial, steps, request))
+    token.shown += fmt::format("{}-{}-", effect.digest, effect.loose_digest);
   // The note of a fencing is in the past tense.
   const bool fences = trial->change().order<crm::Fence>() != nullptr;
   Json answer{{"command", trial->command()},

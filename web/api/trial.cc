@@ -304,6 +304,14 @@ Error Trial::refusal(const Error& error) {
   return {passed_on ? error.code : Errc::kInvalidConfig, mask_.text(error.message)};
 }
 
+std::set<std::string> Trial::failed_resources() const {
+  std::set<std::string> ids;
+  for (const pengine::FailureStatus& failure :
+       pengine::cluster_status(sight_.whole(), local_time(now_)).failures)
+    ids.emplace(cib::without_instance(failure.resource));
+  return ids;
+}
+
 std::string Trial::subject() const {
   std::string text = request_;
   for (const crm::ObjectChange& each : crm::object_changes(change_.copy.base, change_.copy.mine))

@@ -41,6 +41,8 @@ class Trial {
   // Why what the action is about gets no step. An obstacle is among the warnings instead.
   std::vector<std::string> unaffected() { return standstills(false); }
   std::vector<std::string> notes() { return lines(change_.notes, crm::Note::Severity::kInfo); }
+  std::set<std::string> failed_resources()
+      const;                          // Those with a failure on record, without instance numbers.
   Error refusal(const Error& error);  // For what the cluster has objected to.
 
   // Digests: of the request, the objects that it changes and the nodes that it is about, and of the

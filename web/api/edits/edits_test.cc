@@ -61,7 +61,29 @@ TEST_F(EditsTest, NumberedPartsAreNotMergedByPosition) {
       "command=true\nfencing_topology node2: a node3: a\ncommit force\n");
   const Json edit = text_edit(get("configuration"), "node2: a", "node1: a node2: a");
   crm("configure\nfencing_topology node2: b node3: a\ncommit force\n");
-  EXPECT_THAT(refusal(edit, 409), HasSubstr("adds or removes"));
+  EXPECT_THAT(refusal(edit, 409), HasSubstr("count as one value"));
+  crm("configure location l web rule 100: #uname eq node1 rule 50: #uname eq node2");
+  const Json swapped = text_edit(get("configuration"), "node1 \\\n\trule 50: #uname eq node2",
+                                 "node2 rule 50: #uname eq node1");
+  crm("configure\ndelete l\nlocation l web rule -inf: #uname eq node1 rule 50: #uname eq node2\ncommit\n");
+  refusal(swapped, 409);
+}
+
+TEST_F(EditsTest, ANewSetConflictsWithNoChangeOfAnOperation) {
+  const Json edit =
+      text_edit(get("configuration"), "params fake=1", "params rule #uname eq node2 fake=2 params fake=1");
+  crm("configure set web.monitor.timeout 90s");
+  act(edit);
+  EXPECT_THAT(line("web"), AllOf(HasSubstr("fake=2 params fake=1"), HasSubstr("timeout=90s")));
+}
+
+TEST_F(EditsTest, TheCheckLevelOfAMonitorIsMergedWithItsInterval) {
+  crm("configure primitive r Dummy op monitor interval=60s OCF_CHECK_LEVEL=20");
+  Json edit = form("r");
+  edit["operations"][0]["interval"] = "90s";
+  act(text_edit(get("configuration"), "LEVEL=20", "LEVEL=10"));
+  act(edit);
+  EXPECT_THAT(line("r"), testing::EndsWith("op monitor interval=90s op_params OCF_CHECK_LEVEL=10"));
 }
 
 TEST_F(EditsTest, SeveralLinesOfPropertiesAreMergedAsOne) {
@@ -173,6 +195,19 @@ TEST_F(EditsTest, AConfirmationDisruptsNothingThatItsPreviewDidNotShow) {
   settle();
   EXPECT_THAT(confirm(standby, harmless, 409).dump(), HasSubstr("different transition"));
   act(standby);
+}
+
+TEST_F(EditsTest, APreviewOfAStartDoesNotCoverAMove) {
+  crm("configure\nlocation never web -inf: node3\nup\nnode standby node1\n");
+  pugi::xml_node state = cluster_.document.root().select_node("status/node_state[@uname='node2']").node();
+  state.append_buffer(kStandby.data(), kStandby.size());
+  settle();
+  const Json online{{"action", "online"}, {"node", "node1"}};
+  const Json starts = preview(online);
+  EXPECT_THAT(steps(starts), testing::ElementsAre("Start web >node1"));
+  cluster_.document.root().select_node("//nvpair[@id='p']").node().attribute("value") = "off";
+  settle();
+  confirm(online, starts, 409);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 
 #include "admin/edit/fit.h"
 #include "admin/edit/merge.h"
@@ -15,10 +16,18 @@
 namespace systole::web {
 namespace {
 
+constexpr std::size_t kSaltDigits = 8;  // They name the salt of the passwords' digest, and stand before it.
+
 // A value of "base": the digests of the masked statement and of the passwords, and the definition.
 struct BaseValue {
   explicit BaseValue(std::string_view value)
       : statement(take_until(value, '.')), passwords(take_until(value, ' ')), definition(value) {}
+  // That is not known if systole-web has restarted in between, because the digests then have another salt.
+  bool has_other_passwords_than(const BaseValue& other) const {
+    return passwords != other.passwords &&
+           passwords.substr(0, kSaltDigits) == other.passwords.substr(0, kSaltDigits);
+  }
+
   std::string_view statement, passwords, definition;
 };
 
@@ -44,8 +53,9 @@ NamedValues statement_digests(const crm::ReadObjects& read) {
 NamedValues fingerprints(const crm::ReadObjects& shown, const ObjectsByKey& real,
                          const SecretNames& declared) {
   NamedValues prints = statement_digests(shown);
+  const std::string salt = salted_digest("").substr(0, kSaltDigits);
   for (auto& [key, print] : prints)
-    print += '.' + (real.contains(key) ? secrets_digest(real.at(key), declared) : "");
+    print += '.' + salt + (real.contains(key) ? secrets_digest(real.at(key), declared) : "");
   return prints;
 }
 
@@ -73,18 +83,26 @@ void add_earlier_statement(pugi::xml_node earlier, const ObjectSide& later) {
   (void)crm::merge_configuration(nothing.root(), ObjectSide(earlier).root(), later.root());
 }
 
-// Rules, resource sets and fencing levels have no names, so a text numbers their ids by position.
-std::size_t numbered_parts(pugi::xml_node object) {
-  std::size_t count = 0;
-  if (object)
-    crm::walk(object, [&](pugi::xml_node part) {
-      count += !part.attribute("name") && !crm::names_object(part) && part.next_sibling(part.name());
+// Rules, sets and fencing levels have no names, so a text numbers their ids by position, and a merge could
+// put a change into the wrong one. Returns the elements of the object's parts that are such, or hold such.
+std::set<std::string> numbered_parts(pugi::xml_node object) {
+  std::set<std::string> names;
+  for (const pugi::xml_node part : crm::elements(object))
+    crm::walk(part, [&](pugi::xml_node each) {
+      if (!each.attribute("name") && !crm::names_object(each) && each.next_sibling(each.name()))
+        names.insert(part.name());
     });
-  return count;
+  return names;
+}
+
+std::string xml_of_parts(const ObjectSide& side, const std::string& element) {
+  std::string xml;
+  for (const pugi::xml_node part : side.object().children(element.c_str())) xml += cib::to_xml(part);
+  return xml;
 }
 
 // Two masks read alike, so the merge would not see that a password has changed.
-constexpr std::string_view kNewPassword = " (with a password that may be new)";
+constexpr std::string_view kNewPassword = " (with another password)";
 
 void mark_passwords(pugi::xml_node object, bool marked) {
   if (!object) return;
@@ -98,13 +116,19 @@ void mark_passwords(pugi::xml_node object, bool marked) {
 
 // Changes `winner` in place. Returns the conflicts, in which its values have stayed.
 crm::Words merge_sides(const ObjectSide& base, const ObjectSide& other, const ObjectSide& winner) {
-  const std::size_t parts = numbered_parts(base.object());
-  if (base.object() && other.object() && winner.object() &&
-      (numbered_parts(other.object()) != parts || numbered_parts(winner.object()) != parts) &&
-      !crm::same_tree(base.object(), winner.object()) && !crm::same_tree(other.object(), winner.object()))
-    return {
-        "it was changed here and meanwhile, and one of the changes adds or removes a rule, a set or a level"};
   crm::Words conflicts;
+  std::set<std::string> numbered;
+  if (base.object() && other.object() && winner.object())
+    for (const ObjectSide* side : {&base, &other, &winner}) numbered.merge(numbered_parts(side->object()));
+  for (const std::string& element : numbered) {
+    const std::set versions{xml_of_parts(base, element), xml_of_parts(other, element),
+                            xml_of_parts(winner, element)};
+    if (versions.size() < 3) continue;
+    conflicts.push_back(
+        fmt::format("its parts <{}> were changed here and meanwhile, and count as one value", element));
+    for (const ObjectSide* side : {&base, &other})
+      while (side->object().remove_child(element.c_str())) continue;
+  }
   for (crm::Conflict& each : crm::merge_configuration(base.root(), other.root(), winner.root()))
     conflicts.push_back(std::move(each.what));
   return conflicts;
@@ -216,7 +240,7 @@ Result<void> merge_edit(const NamedValues& base, crm::ReadObjects& mine, crm::Re
   crm::Words conflicts;
   for (const auto& [key, digest] : edited) {
     const BaseValue was = value_in(base, key), is = value_in(now, key);
-    if (was.statement == is.statement && was.passwords == is.passwords) continue;
+    if (was.statement == is.statement && !was.has_other_passwords_than(is)) continue;
     crm::Object* theirs = is.statement.empty() ? nullptr : their_statements.at(key).front();
     std::optional<crm::Object>& replacement = replacements[key];
     if (digest == was.statement || (digest.empty() && theirs == nullptr)) {
@@ -227,7 +251,7 @@ Result<void> merge_edit(const NamedValues& base, crm::ReadObjects& mine, crm::Re
                                            : crm::Object{.document = std::make_unique<pugi::xml_document>()};
     if (!opened) return fail(opened.error());
     MergedObject merged = merge_object(opened->node(), my_statements[key], theirs,
-                                       base.contains(key) && was.passwords != is.passwords, winner);
+                                       base.contains(key) && was.has_other_passwords_than(is), winner);
     replacement = std::move(merged.object);
     if (!base.contains(key) && !merged.conflicts.empty() && !adds_up(*theirs))
       merged.conflicts = {"it exists already, and is not among the objects that you opened"};

@@ -41,6 +41,14 @@ constexpr Protection kProtections[] = {
      "failover"},
 };
 
+bool has_monitor(pugi::xml_node primitive) {
+  pugi::xml_document copy;
+  pugi::xml_node operations = copy.append_child("primitive").append_copy(primitive.child("operations"));
+  for (const pugi::xml_node op : crm::elements(operations))
+    if (cib::is_false(crm::attr(op, "enabled"))) operations.remove_child(op);
+  return crm::names_monitor(copy.first_child());
+}
+
 }  // namespace
 
 std::vector<std::string> lost_protections(const cib::Document& before, const cib::Document& after,
@@ -55,9 +63,9 @@ std::vector<std::string> lost_protections(const cib::Document& before, const cib
     if (crm::name_of(object) != "primitive" || crm::attr(object, "class") == "stonith") continue;
     const pugi::xml_node old = earlier.resource(crm::object_id(object));
     if (!old || crm::same_tree(old, object)) continue;
-    if (crm::names_monitor(old) && !crm::names_monitor(object) && !object.attribute("template"))
+    if (has_monitor(old) && !has_monitor(object) && !object.attribute("template"))
       losses.push_back(
-          fmt::format("This removes the last monitor of {}. The cluster then does not notice when it fails",
+          fmt::format("This ends the last monitor of {}. The cluster then does not notice when it fails",
                       crm::object_id(object)));
     if (!old_rules.meta(old).get("health-check").empty() &&
         new_rules.meta(object).get("health-check").empty())

@@ -49,5 +49,6 @@ export function nodeLink(name: string): HTMLElement {
 }
 
 export function pageButton(label: string, page: PageName, query: Query = {}): HTMLElement {
-  return h("a", { class: "button small", href: address(page, query) }, label);
+  const edits = ["create", "edit", "values", "levels"].includes(page);
+  return h("a", { class: edits ? "button small offer" : "button small", href: address(page, query) }, label);
 }

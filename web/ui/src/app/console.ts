@@ -58,6 +58,7 @@ export class Console {
     // Someone else has logged in with another tab.
     if (live && overview?.user.name !== this.user) return void this.logInAgain();
     const keepFocus = focusKeeper();
+    document.body.classList.toggle("read-only", overview?.user.read_only === true);
     if (overview) learnGroups(overview.resources);
     patch(this.header, header(overview?.cluster, this.user));
     patch(this.status, statusBar(this.feed));

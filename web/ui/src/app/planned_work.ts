@@ -5,7 +5,8 @@ import type { Overview, Roll } from "../api/overview";
 import { type Child, h } from "../dom/build";
 import { capitalize, moment } from "../format";
 import { type Cause, causesOf, effectsView, isPlannedWork, isWrong } from "../pages/overview/findings";
-import { button, detail, disclosure, notice } from "../widgets/blocks";
+import { detail, disclosure, notice } from "../widgets/blocks";
+import { offerButton } from "../widgets/menu";
 import { badge } from "../widgets/states";
 
 function titleOf({ halted, overdue }: Roll): string {
@@ -38,7 +39,7 @@ function progress(roll: Roll): Child {
 /** `roll` is null for the others, and for a roll whose record cannot be read. */
 function banner(finding: Cause, roll: Roll | null): HTMLElement {
   const { kind, object, text, remedy, fixes } = finding;
-  const buttons = fixes.map(fixAction).map(({ label, run }) => button(label, run, { class: "small" }));
+  const buttons = fixes.map(fixAction).map((each) => offerButton(each, { class: "small" }));
   return h(
     "div",
     { class: "planned", "data-key": `${kind} ${object}`, "data-finding": kind },

@@ -7,8 +7,9 @@ import type { Overview, View } from "../api/overview";
 import { type Child, h } from "../dom/build";
 import { moment, someOf } from "../format";
 import { worstFinding } from "../pages/overview/findings";
-import { button, errorNotice, muted, notice } from "../widgets/blocks";
+import { errorNotice, muted, notice } from "../widgets/blocks";
 import { icon } from "../widgets/icons";
+import { offerButton } from "../widgets/menu";
 import { badge } from "../widgets/states";
 import { currentAddress } from "./addresses";
 import { otherConsoles } from "./other_consoles";
@@ -92,7 +93,7 @@ function clusterNotices(overview: Overview): Child {
       notice(
         "warn",
         "The cluster is in maintenance mode",
-        h("p", {}, "It does not start, stop or monitor resources. ", button(end.label, end.run, { class: "small" })),
+        h("p", {}, "It does not start, stop or monitor resources. ", offerButton(end, { class: "small" })),
       ),
     currentAddress().page !== "overview" && worstFinding(overview),
     overview.partial_view && hiddenNotice(overview),

@@ -7,9 +7,9 @@ import { nodeLink, pageButton, resourceLink } from "../app/addresses";
 import type { Page } from "../app/page";
 import { type Child, h } from "../dom/build";
 import { patch } from "../dom/patch";
-import { button, empty, notice, padded, pageHeading, panel } from "../widgets/blocks";
+import { empty, notice, padded, pageHeading, panel } from "../widgets/blocks";
 import { Loader } from "../widgets/loader";
-import { actionsButton } from "../widgets/menu";
+import { actionsButton, offerButton } from "../widgets/menu";
 import { stateBadge, tag } from "../widgets/states";
 import { table } from "../widgets/table";
 import { failuresPanel } from "./overview/failures";
@@ -84,7 +84,7 @@ export class NodePage implements Page {
       pageHeading(
         [name, " ", stateBadge(node.state), " ", node.dc && tag("DC")],
         guestText(node),
-        nodeActions(node, overview).map(({ label, run }) => button(label, run)),
+        nodeActions(node, overview).map((each) => offerButton(each)),
       ),
       findingsPanel(findings.filter(({ object }) => object === name)),
       panel(

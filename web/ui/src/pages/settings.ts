@@ -10,7 +10,7 @@ import { capitalize } from "../format";
 import { codeBlock, empty, muted, padded, pageHeading, panel } from "../widgets/blocks";
 import { icon } from "../widgets/icons";
 import { Loader } from "../widgets/loader";
-import { actionsButton, type MenuItem, menuButton } from "../widgets/menu";
+import { actionsButton, type MenuItem, offerMenu } from "../widgets/menu";
 import { Pager } from "../widgets/pager";
 import { table } from "../widgets/table";
 import { isDevice, typeOf } from "./resource/labels";
@@ -47,7 +47,7 @@ export class SettingsPage implements Page {
     pageHeading(
       this.title,
       "Resources are edited from the overview, and node attributes on the node's page.",
-      menuButton(["Add", icon("down")], creationItems),
+      offerMenu(["Add", icon("down")], creationItems),
       h("a", { class: "button", href: address("configuration") }, "Edit as text"),
     ),
     this.loader.element,

@@ -72,6 +72,15 @@ export function menuButton(content: Child, items: () => MenuItem[], attributes: 
   return h("button", { type: "button", "aria-haspopup": "menu", ...attributes, on: { click } }, content);
 }
 
+/** Like all that has the class `offer`, it is hidden from a user who may change nothing. */
+export function offerButton({ label, run }: Pick<MenuItem, "label" | "run">, attributes: Attributes = {}): HTMLElement {
+  return button(label, run, { ...attributes, class: `offer ${attributes.class ?? ""}` });
+}
+
+export function offerMenu(content: Child, items: () => MenuItem[], attributes: Attributes = {}): HTMLElement {
+  return menuButton(content, items, { ...attributes, class: `offer ${attributes.class ?? ""}` });
+}
+
 export function actionsButton(subject: string, items: () => MenuItem[]): HTMLElement {
-  return menuButton(icon("more"), items, { class: "quiet square", "aria-label": `Actions for ${subject}` });
+  return offerMenu(icon("more"), items, { class: "quiet square", "aria-label": `Actions for ${subject}` });
 }

@@ -6,9 +6,10 @@ import { getChange, type HistoryEvent } from "../../api/record";
 import { address } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
 import { capitalize, day, timeOfDay } from "../../format";
-import { button, detail, muted } from "../../widgets/blocks";
+import { detail, muted } from "../../widgets/blocks";
 import { difference } from "../../widgets/difference";
 import { Loader } from "../../widgets/loader";
+import { offerButton } from "../../widgets/menu";
 import { badge } from "../../widgets/states";
 
 function kindBadge(event: HistoryEvent): HTMLElement {
@@ -70,13 +71,13 @@ function changeView({ version, lost }: ChangeEvent, changes: Change[]): Child {
     "div",
     { class: "stack" },
     differences,
-    !lost && h("p", {}, button("Undo this change", undo(version).run, { class: "small" })),
+    !lost && h("p", {}, offerButton({ ...undo(version), label: "Undo this change" }, { class: "small" })),
   );
 }
 
 function differenceButton(event: ChangeEvent): HTMLElement {
   const loader = new Loader(
-    () => getChange(event.entry, event.journal),
+    () => getChange(event.journal_entry, event.journal),
     (change) => changeView(event, change.difference),
   );
   const toggle = ({ target }: Event) => (target as HTMLDetailsElement).open && loader.load();
@@ -87,7 +88,7 @@ function entry(event: HistoryEvent): HTMLElement {
   return h(
     "li",
     {
-      "data-key": event.kind === "change" ? `${event.journal} ${event.entry}` : `${event.time} ${event.text}`,
+      "data-key": event.kind === "change" ? `${event.journal} ${event.journal_entry}` : `${event.time} ${event.text}`,
       "data-kind": event.kind,
     },
     h("time", { datetime: new Date(event.time * 1000).toISOString() }, event.time > 0 ? timeOfDay(event.time) : "–"),

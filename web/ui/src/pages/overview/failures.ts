@@ -4,7 +4,8 @@ import { resourceLink } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
 import { alike } from "../../fold";
 import { capitalize, count, duration, someOf } from "../../format";
-import { button, detail, panel, timestamp } from "../../widgets/blocks";
+import { detail, panel, timestamp } from "../../widgets/blocks";
+import { offerButton } from "../../widgets/menu";
 import { badge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 
@@ -19,7 +20,7 @@ function reason({ status, result, exit_code, reason }: Failure): Child {
 
 function cleanupButton(resource: string, node?: string): HTMLElement {
   const { label, run } = cleanup(resource, node);
-  return button(label, run, { class: "small", "aria-label": `${label} ${resource} on ${node ?? "all nodes"}` });
+  return offerButton({ label, run }, { class: "small", "aria-label": `${label} ${resource} on ${node ?? "all nodes"}` });
 }
 
 const MOST_NODES = 4;

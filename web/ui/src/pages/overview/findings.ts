@@ -6,7 +6,8 @@ import { address, pageButton } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
 import { alike, resourceSummary } from "../../fold";
 import { capitalize, count, someOf } from "../../format";
-import { button, detail, empty, notice, panel } from "../../widgets/blocks";
+import { detail, empty, notice, panel } from "../../widgets/blocks";
+import { offerButton } from "../../widgets/menu";
 import { badge } from "../../widgets/states";
 
 const ALWAYS_SHOWN = 5;
@@ -103,7 +104,7 @@ function line([finding, ...others]: Problem): HTMLElement {
     h(
       "div",
       { class: "tools" },
-      offered.map(({ label, run }) => button(label, run, { class: "small" })),
+      offered.map((each) => offerButton(each, { class: "small" })),
       explains && pageButton("Explain", "resource", { id: object }),
     ),
     effectsView(finding),

@@ -7,7 +7,7 @@ import { patch } from "../../dom/patch";
 import { count } from "../../format";
 import { pageHeading } from "../../widgets/blocks";
 import { icon } from "../../widgets/icons";
-import { menuButton } from "../../widgets/menu";
+import { offerMenu } from "../../widgets/menu";
 import { failuresPanel } from "./failures";
 import { fencingPanel } from "./fencing";
 import { findingsPanel } from "./findings";
@@ -37,9 +37,9 @@ function heading(overview: Overview): HTMLElement {
   return pageHeading(
     "Overview",
     summary(overview),
-    menuButton(["Cluster", icon("down")], () => [clusterMaintenance(!overview.properties.maintenance), cleanup()]),
-    menuButton(["Add", icon("down")], creationItems, { "data-key": "add" }),
-    h("a", { class: "button primary", href: address("create") }, icon("plus"), "Create resource"),
+    offerMenu(["Cluster", icon("down")], () => [clusterMaintenance(!overview.properties.maintenance), cleanup()]),
+    offerMenu(["Add", icon("down")], creationItems, { "data-key": "add" }),
+    h("a", { class: "button primary offer", href: address("create") }, icon("plus"), "Create resource"),
   );
 }
 

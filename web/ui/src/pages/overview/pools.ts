@@ -4,7 +4,8 @@ import { drain } from "../../actions/catalog";
 import type { Director, RealServer, VirtualService } from "../../api/overview";
 import { resourceLink } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
-import { button, detail, muted, panel } from "../../widgets/blocks";
+import { detail, muted, panel } from "../../widgets/blocks";
+import { offerButton } from "../../widgets/menu";
 import { badge, stateBadge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 
@@ -20,7 +21,7 @@ function weight(server: RealServer): string {
 
 function drainButton(director: Director, server: RealServer): HTMLElement {
   const { label, run } = drain(director.resource, endpoint(server), server.state === "drained");
-  return button(label, run, { class: "small", "aria-label": `${label} ${endpoint(server)}` });
+  return offerButton({ label, run }, { class: "small", "aria-label": `${label} ${endpoint(server)}` });
 }
 
 function pool(director: Director, service: VirtualService): HTMLElement {

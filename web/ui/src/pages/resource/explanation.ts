@@ -4,7 +4,8 @@ import { makePrimary } from "../../actions/catalog";
 import type { Candidate, Explanation, Instance, Way } from "../../api/analysis";
 import { type Child, h } from "../../dom/build";
 import { alike } from "../../fold";
-import { button, codeBlock, detail, disclosure, empty, list, notice, padded } from "../../widgets/blocks";
+import { codeBlock, detail, disclosure, empty, list, notice, padded } from "../../widgets/blocks";
+import { offerButton } from "../../widgets/menu";
 import { badge, stateBadge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 
@@ -93,7 +94,7 @@ function primaryWays({ instances }: Explanation, whole: string): Child[] {
     const { label, run } = makePrimary(whole, to);
     return [
       `To ${to}: a move, or a promotion score that beats ${ahead}. It is ${promotion?.score} there. `,
-      button(label, run, { class: "small", "aria-label": `${label} on ${to}` }),
+      offerButton({ label, run }, { class: "small", "aria-label": `${label} on ${to}` }),
     ];
   });
 }

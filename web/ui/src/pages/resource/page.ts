@@ -11,7 +11,7 @@ import { someOf } from "../../format";
 import { button, codeBlock, notice, padded, pageHeading, panel } from "../../widgets/blocks";
 import { icon } from "../../widgets/icons";
 import { Loader } from "../../widgets/loader";
-import { menuButton } from "../../widgets/menu";
+import { offerButton, offerMenu } from "../../widgets/menu";
 import { failuresPanel } from "../overview/failures";
 import { replicationPanel } from "../overview/replication";
 import { constraintsView } from "./constraints";
@@ -24,8 +24,8 @@ const BUTTONS = 3;
 function actionBar(resource: Resource, overview: Overview): Child {
   const actions = resourceActions(resource, overview);
   return [
-    actions.slice(0, BUTTONS).map(({ label, run }) => button(label, run)),
-    actions.length > BUTTONS && menuButton(["More", icon("down")], () => actions.slice(BUTTONS), { "data-key": "more" }),
+    actions.slice(0, BUTTONS).map((each) => offerButton(each)),
+    actions.length > BUTTONS && offerMenu(["More", icon("down")], () => actions.slice(BUTTONS), { "data-key": "more" }),
   ];
 }
 
@@ -93,7 +93,7 @@ export class ResourcePage implements Page {
       panel("Explanation", undefined, explanation.element),
       panel(
         "Constraints",
-        menuButton(["Add", icon("down")], () => constraintItems(id), { class: "small" }),
+        offerMenu(["Add", icon("down")], () => constraintItems(id), { class: "small" }),
         constraints.element,
       ),
       panel("Definition", editLinks, definition.element),
