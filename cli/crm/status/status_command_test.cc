@@ -132,6 +132,8 @@ TEST_F(StatusCommand, TheHistorysLogIsJsonToo) {
                                 {"user", "root"},
                                 {"author", "root@node1 via crm resource start"},
                                 {"note", ""},
+                                {"journal", ""},
+                                {"lost", false},
                                 {"login", ""},
                                 {"objects", {"primitive:tick"}}};
   EXPECT_EQ(json_of("history log 1")["versions"], nlohmann::json::array({expected}));
