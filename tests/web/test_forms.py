@@ -105,13 +105,15 @@ def random_resource(dice, name):
     def some(names):
         return {key: dice.choice(TEXTS) for key in names if dice.random() < 0.6}
 
-    parts = [attribute_set("instance_attributes", f"{name}-own", {"envfile": "******", "op_sleep": "0"} | some(["fake", "passwd", "envfile"]))]
+    own = {"envfile": "******", "op_sleep": "0"} | some(["fake", "passwd", "envfile"])
+    parts = [attribute_set("instance_attributes", f"{name}-own", own)]
     if dice.random() < 0.4:
-        rule = f'<rule id="{name}-if" score="INFINITY"><expression id="{name}-on" attribute="#uname" operation="eq" value="n2"/></rule>'
+        rule = f'<rule id="{name}-if" score="INFINITY">'
+        rule += f'<expression id="{name}-on" attribute="#uname" operation="eq" value="n2"/></rule>'
         parts.insert(0, attribute_set("instance_attributes", f"{name}-ruled", some(["fake"]) | {"passwd": "hunter33"}, rule))
     if dice.random() < 0.7:
-        parts.append(attribute_set("meta_attributes", f"{name}-m", some(["owner"]) | {"is-managed": dice.choice(["yes", "1", "true"])},
-                                   dice.choice(["", "<!-- Within a set -->"])))
+        meta = some(["owner"]) | {"is-managed": dice.choice(["yes", "1", "true"])}
+        parts.append(attribute_set("meta_attributes", f"{name}-m", meta, dice.choice(["", "<!-- Within a set -->"])))
     if dice.random() < 0.3:
         parts.append(attribute_set("utilization", f"{name}-u", {"cpu": "1"}))
     operations = dice.sample([("monitor", "10"), ("monitor", "1min"), ("monitor", "PT5M"), ("start", "0"), ("stop", "0s")],
@@ -124,8 +126,8 @@ def random_resource(dice, name):
     parts.append(listed and f"<operations>{listed}</operations>")
     described = dice.choice(["", f" description={quoteattr(dice.choice(TEXTS[:5]))}"])
     comment = dice.choice(["", "<!-- A remark -->"])
-    return f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Dummy"{described}>{comment}{"".join(parts)}</primitive>', \
-        [action for action, _ in operations]
+    head = f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Dummy"{described}>'
+    return f'{head}{comment}{"".join(parts)}</primitive>', [action for action, _ in operations]
 
 
 def facts(element, path=""):
@@ -167,7 +169,8 @@ def one_field(suite):
 
         definitions = [xml for xml, _ in resources.values()]
         xml = f'<resources><group id="g">{"".join(definitions[:5])}</group>{"".join(definitions[5:])}</resources>'
-        cluster.lab.exec("n1", "cibadmin", "--modify", "--allow-create", "--scope", "resources", "--xml-pipe", input=xml, check=True)
+        cluster.lab.exec("n1", "cibadmin", "--modify", "--allow-create", "--scope", "resources", "--xml-pipe", input=xml,
+                         check=True)
         user.log_in("alice")
         edits = {name: random_edit(dice, *resource) for name, resource in resources.items()}
         edits["g"] = ("input[name=description]", "a group", "@description")
@@ -185,7 +188,7 @@ def one_field(suite):
                 user.confirm("crm configure")
                 after = stored()
                 changed = {key: after.get(key, "") for key in before | after if before.get(key) != after.get(key)}
-                expect(len(changed) == 1 and all(key.endswith(f"/{name}{path}") and value == typed for key, value in changed.items()),
+                expect(list(changed.values()) == [typed] and next(iter(changed)).endswith(f"/{name}{path}"),
                        f"typing {typed!r} into {field} of {resources.get(name)} changed {changed}")
 
 

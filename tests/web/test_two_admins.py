@@ -43,7 +43,8 @@ def has(user, *parts):
 def stale_preview(suite):
     site = "primitive site ocf:pacemaker:Dummy params state=/run/site/state op monitor interval=1s"
     looping = "primitive looping ocf:systole:Process params command=/bin/sleep arguments=2 op monitor interval=1s"
-    with two_admins(suite, "location home site 100: n1", "location next site 50: n3", site + " meta target-role=Stopped") as (alice, bob, cluster):
+    places = ("location home site 100: n1", "location next site 50: n3")
+    with two_admins(suite, *places, site + " meta target-role=Stopped") as (alice, bob, cluster):
         def on(node, *command):
             cluster.lab.exec(node, *command, check=True)
 
@@ -91,7 +92,8 @@ def forms(suite):
             bob.browser.fill(operation(3, "timeout"), "90s")
             apply(bob)
             apply(alice, "That change stays")
-            has(alice, "interval=10s op monitor interval=90s op_params OCF_CHECK_LEVEL=20 op stop interval=0s timeout=90s", "passwd=hunter22")
+            has(alice, "interval=10s op monitor interval=90s op_params OCF_CHECK_LEVEL=20 op stop interval=0s timeout=90s",
+                "passwd=hunter22")
         with suite.step("two values for one field conflict, and the choice keeps the other changes of both"):
             for user, timeout, position in ((alice, "30s", 1), (bob, "40s", 2)):
                 user.visit("edit?id=app")
