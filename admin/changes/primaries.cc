@@ -58,6 +58,11 @@ std::vector<std::string> switchover_remarks(const cib::Document& document,
 std::vector<std::string> primary_doubts(const cib::Document& document, const std::vector<ForecastStep>& steps,
                                         WallTime now) {
   std::vector<std::string> doubts = switchover_remarks(document, steps, now);
+  std::set<std::string> restarted;  // Primitives whose primary stops and starts, and whose agent is not ours.
+  for (const auto& [decision, caused, unfenceable] : steps)
+    if (caused && !decision.blocked && (decision.action == "Restart" || decision.action == "Recover") &&
+        (decision.role == "Promoted" || decision.next_role == "Promoted"))
+      restarted.emplace(cib::without_instance(decision.resource));
   for (const pengine::ReplicatedDatabase& database :
        pengine::replicated_databases(document, local_time(now))) {
     const auto starts_primary = [&](const ForecastStep& step) {
@@ -65,12 +70,18 @@ std::vector<std::string> primary_doubts(const cib::Document& document, const std
       return is_primary_after(decision, database) &&
              (decision.action == "Restart" || decision.action == "Recover" || decision.role == "Stopped");
     };
+    restarted.erase(database.id);
     if (std::ranges::any_of(steps, starts_primary))
       doubts.push_back(
           fmt::format("After its start, the agent of {} chooses the primary anew. After a clean stop that is "
                       "normally the last primary, but it may be another node that is in sync.",
                       database.id));
   }
+  for (const std::string& id : restarted)
+    doubts.push_back(
+        fmt::format("This assumes that the agent of {} sets the same promotion scores after the restart. "
+                    "Otherwise another node gets the primary, and what follows the primary moves there.",
+                    id));
   return doubts;
 }
 

@@ -105,9 +105,18 @@ Result<void> AfterStop::apply(Configuration configuration) const {
 }
 
 Result<void> AfterStop::carry_out(cli::Session& session) const {
+  const auto is_wanted_again = [&](const cib::Document& live) {
+    return std::ranges::any_of(resources, [&](const std::string& id) {
+      const pugi::xml_node resource = Configuration(live.root()).find_resource(id);
+      return resource && !is_stopped(main_source(role_attribute(resource)));
+    });
+  };
+  bool was_started = false;
   const Result<void> deleted = await_stop(session, resources).and_then([&] {
     return with_retries([&] {
       return session.document().and_then([&](cib::Document live) -> Result<void> {
+        was_started = is_wanted_again(live);
+        if (was_started) return fail(Errc::kConflict, "someone has started it meanwhile");
         if (auto stopped = have_stopped(live, resources); !stopped) return stopped;
         WorkingCopy copy = WorkingCopy::of(std::move(live));
         return apply(Configuration(copy.mine.root())).and_then([&] {
@@ -117,8 +126,8 @@ Result<void> AfterStop::carry_out(cli::Session& session) const {
     });
   });
   if (deleted) return {};
-  return fail(Errc::kConflict, "{} was not deleted, and its target-role is still Stopped: {}",
-              join(resources, ", "), deleted.error().message);
+  return fail(Errc::kConflict, "{} was not deleted{}: {}", join(resources, ", "),
+              was_started ? "" : ", and its target-role is still Stopped", deleted.error().message);
 }
 
 }  // namespace systole::crm

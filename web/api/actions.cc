@@ -5,6 +5,7 @@
 #include "admin/language/xml.h"
 #include "admin/operations/operations.h"
 #include "web/api/definition_actions.h"
+#include "web/api/edits/merged_form.h"
 #include "web/api/equivalent_command.h"
 
 namespace systole::web {
@@ -213,7 +214,9 @@ constexpr std::pair<std::string_view, ActionReader> kActions[] = {
 }  // namespace
 
 Result<Action> read_action(const Json& request, const cib::Document& live, crm::Workspace& workspace) {
-  ActionRequest reader(request, live, workspace);
+  const auto merged = merged_form(request, live);
+  if (!merged) return fail(merged.error());
+  ActionRequest reader(*merged, live, workspace);
   const std::string name = reader.members.text("action");
   // Any action may lead to a promotion.
   const bool may_lose_data = reader.members.flag("may_lose_data");

@@ -86,18 +86,12 @@ TEST_F(FormsTest, ValuesLeaveSetsWithRulesAlone) {
 }
 
 TEST_F(FormsTest, AFormDoesNotOverwriteWhatOthersChanged) {
-  crm("configure\nprimitive a Dummy\nprimitive b Dummy\nprimitive x Dummy\ngroup g a b\n");
-  const Json members{
-      {"action", "members"}, {"resource", "g"}, {"members", {"b", "a"}}, {"before", Json::array({"a", "b"})}};
-  Json home = item_with(get("settings")["constraints"], "id", "home")["fields"];
-  home.update({{"before", home}, {"action", "location"}, {"replace", true}, {"score", "20"}});
   const Json levels{
       {"action", "levels"}, {"node", "node1"}, {"levels", Json::array()}, {"before", Json::array()}};
-  for (const Json& action : {members, home, levels}) preview(action);
-  crm("configure\nmodgroup g add x\nset home.node node2\nprimitive pdu stonith:fence_test params "
+  preview(levels);
+  crm("configure\nprimitive pdu stonith:fence_test params "
       "command=true\nfencing_topology node1: pdu\ncommit force\n");
-  for (const Json& action : {members, home, levels})
-    EXPECT_THAT(refusal(action, 409), HasSubstr("Someone has changed"));
+  EXPECT_THAT(refusal(levels, 409), HasSubstr("Someone has changed"));
 }
 
 TEST_F(FormsTest, ARestartIsRefusedWhileAnotherStopsTheResource) {

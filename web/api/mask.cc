@@ -200,11 +200,18 @@ Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real, const Se
     restored.emplace_back(slot, typed);
   }
   // Text beside a mask can become a part of the password, or keep it from being recognised as one.
-  const MaskedObject fresh(edited, declared);
+  const auto passwords_in = [&](pugi::xml_node object) {
+    pugi::xml_document copy;
+    crm::with_placeholders(copy.append_copy(object));
+    return crm::Redactor().declare(declared).redact_tree(copy.first_child());
+  };
+  if (unchanged || restored.empty()) return {};
+  const std::vector<std::string> known = passwords_in(real), hidden = passwords_in(edited);
   for (const auto& [slot, typed] : restored)
-    if (std::ranges::none_of(fresh.secrets_at(slot),
-                             [&](const MaskedValue& each) { return each.shown.value() == typed; }))
-      return refuse(slot);
+    for (const std::string& password : known)
+      if (slot.attribute && slot.value().contains(password) && !typed.contains(password) &&
+          !std::ranges::contains(hidden, password))
+        return refuse(slot);
   return {};
 }
 

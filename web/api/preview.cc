@@ -59,6 +59,7 @@ std::vector<Effect> effects_of(const Trial& trial, const std::vector<crm::Foreca
   constexpr std::size_t kDigits = 10;
   const auto digest = [](const std::string& text) { return salted_digest(text).substr(0, kDigits); };
   std::vector<Effect> effects;
+  if (!trial.has_quorum()) effects.push_back({digest("no quorum")});
   if (!trial.predictable()) effects.push_back({digest("unknown")});
   for (const cli::Finding& harm : harms_of(trial.assessment()))
     effects.push_back({digest(fmt::format("harm {} {}", harm.kind_name(), harm.object))});
@@ -123,6 +124,8 @@ Result<Json> carry_out(const Actor& actor, Trial& trial, Tasks* background) {
       return fail(sent.error());
     if (!sent)
       change.tell("The change is applied, but it is still listed as dropped: " + sent.error().message);
+    if (const auto info = actor.cluster.info(); change.copy.changed() && info && !info->quorate)
+      change.tell("This partition has no quorum. The change may be superseded when the cluster merges");
     return Json{{"command", trial.command()}, {"notes", trial.notes()}};
   }
   const auto work = [connect = actor.connect, who = actor.identity, orders = change.orders] {

@@ -32,6 +32,7 @@ class Trial {
   const crm::Assessment& assessment() const { return assessment_; }  // As the user may see it.
   // Without a DC, the status section does not say who is here.
   bool predictable() const { return sight_.sees_states() && !sight_.info().dc.empty(); }
+  bool has_quorum() const { return sight_.info().quorate; }
 
   // Those on hidden resources are merged, and have Sight::kHidden as their resource.
   std::vector<crm::ForecastStep> steps() const;

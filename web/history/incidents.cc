@@ -243,6 +243,11 @@ std::string title_of(const Incident& incident) {
     const auto& [resource, outage] = incident.outages.front();
     title = resource + " was down" + (outage.cause() == "no-quorum" ? " because quorum was lost" : "");
   }
+  // A service can fail by itself soon after a loss that it has survived.
+  const auto failed =
+      std::ranges::find(incident.outages, "failure", [](const auto& each) { return each.outage.cause(); });
+  if (incident.headlines == std::vector<std::string>{""} && failed != incident.outages.end())
+    title += fmt::format(", and {} failed", failed->resource);
   return title + (incident.during_roll ? ", during a roll" : "");
 }
 

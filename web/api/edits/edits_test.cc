@@ -1,4 +1,5 @@
 #include "admin/language/words.h"
+#include "admin/operations/change.h"
 #include "web/testing/api_test_support.h"
 
 namespace systole::web {
@@ -96,6 +97,39 @@ TEST_F(EditsTest, SeveralLinesOfPropertiesAreMergedAsOne) {
               AllOf(HasSubstr("batch-limit=5"), HasSubstr("migration-limit=2"), HasSubstr("=freeze")));
 }
 
+TEST_F(EditsTest, TheFormsOfAConstraintAndOfAGroupKeepWhatOthersChanged) {
+  crm("configure\nprimitive a Dummy\nprimitive b Dummy\nprimitive x Dummy\ngroup g a b\n");
+  const Json members{
+      {"action", "members"}, {"resource", "g"}, {"members", {"b", "a"}}, {"before", Json::array({"a", "b"})}};
+  Json home = item_with(get("settings")["constraints"], "id", "home")["fields"];
+  home.update({{"before", home}, {"action", "location"}, {"replace", true}, {"score", "20"}});
+  crm("configure\nmodgroup g add x\nset home.node node2\n");
+  act(members);
+  act(home);
+  EXPECT_THAT(shown(), AllOf(HasSubstr("group g b a x"), HasSubstr("location home web 20: node2")));
+  home["score"] = "30";
+  EXPECT_THAT(refusal(home, 409), HasSubstr("score was set to '30' here and to '20' meanwhile"));
+  act(won_by(home, "mine"));
+  EXPECT_THAT(shown(), HasSubstr("location home web 30: node2"));
+}
+
+TEST_F(EditsTest, ADeletionEndsIfSomeoneStartsTheResourceDuringItsStop) {
+  crm("resource start web");
+  const auto deleted = crm::AfterStop{{"web"}}.carry_out(*cluster_.session("root"));
+  ASSERT_FALSE(deleted);
+  EXPECT_EQ(deleted.error().message, "web was not deleted: someone has started it meanwhile");
+}
+
+TEST_F(EditsTest, TheRestartOfAPrimaryDoesNotPromiseItsNode) {
+  cluster_.name_releases();
+  crm("configure\nprimitive db Dummy\nclone dbs db meta promotable=true\nlocation p dbs role=Promoted 5: "
+      "node2\n"
+      "commit force\nup\nnode attribute node2 set master-db 10\n");
+  settle();
+  EXPECT_THAT(preview({{"action", "restart"}, {"resource", "dbs"}})["assumptions"].dump(),
+              HasSubstr("same promotion scores"));
+}
+
 TEST_F(EditsTest, TwoValuesForOnePropertyConflict) {
   const Json edit{{"action", "properties"},
                   {"values", {{"batch-limit", "5"}, {"migration-limit", "2"}}},
@@ -138,6 +172,10 @@ TEST_F(EditsTest, NoPartOfAMaskBecomesAValue) {
   edit["parameters"]["host"] = "TOKEN=****** PORT=2 DB_PASSWORD=******";
   EXPECT_EQ(act(edit)["difference"][0]["password_changes"], false);
   EXPECT_THAT(shown(), HasSubstr("TOKEN=hunter44 PORT=2 DB_PASSWORD=hunter33"));
+  edit = form("db");
+  edit["parameters"]["host"] = "TOKEN=****** DB_PASSWORD=hunter55";
+  act(edit);
+  EXPECT_THAT(shown(), HasSubstr("TOKEN=hunter44 DB_PASSWORD=hunter55"));
   EXPECT_THAT(sent_, Not(HasSubstr("hunter")));
 }
 

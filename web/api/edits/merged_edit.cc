@@ -260,7 +260,8 @@ Result<void> merge_edit(const NamedValues& base, crm::ReadObjects& mine, crm::Re
     if (!merged.conflicts.empty())
       mine.warnings.push_back(
           fmt::format("Someone else has changed {} too. Where the changes conflict, {}", key,
-                      winner == Winner::kMine ? "theirs is undone" : "yours is left out"));
+                      winner == Winner::kMine ? "your values hold. A mask keeps the present password"
+                                              : "their values hold"));
     else if (base.contains(key) && was.statement != is.statement)
       mine.warnings.push_back(
           fmt::format("Someone else has changed {} since you opened it. That change stays", key));

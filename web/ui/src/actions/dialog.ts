@@ -151,7 +151,11 @@ class ActionDialog {
       this.dialog.close();
       reload?.();
     };
-    return [choose("mine"), reload ? offer("Discard my edits and load the current state", discard) : choose("theirs")];
+    if (!reload) return [choose("mine"), choose("theirs")];
+    return [
+      offer("Preview my version in place of theirs", () => void this.preview(undefined, { ...action, conflicts: "mine" })),
+      offer("Discard my edits and load the current state", discard),
+    ];
   }
 
   private offerOverride(action: ForcedAction, override: Override): Child {

@@ -38,7 +38,7 @@ function reason({ action, reason, blocked, unfenceable }: Step): Child {
   if (unfenceable.length > 0) return detail(blocked ? `waits for ${fencing}` : `begins, and then waits for ${fencing}`);
   if (reason === "node availability") return detail("no node is available for it");
   if (reason === "(hidden)") return detail("for a reason that your ACLs hide");
-  return detail(reason && (action === "Fence" ? reason : `due to ${reason}`));
+  return detail(reason && (action === "Fence" || reason.includes("rollout") ? reason : `due to ${reason}`));
 }
 
 function resources(same: [Step, ...Step[]]): string {

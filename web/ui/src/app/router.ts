@@ -18,6 +18,7 @@ import { ResourcePage } from "../pages/resource/page";
 import { SettingsPage } from "../pages/settings";
 import { WhatIfPage } from "../pages/whatif";
 import { pageHeading } from "../widgets/blocks";
+import { toast } from "../widgets/toast";
 import { currentAddress, type PageName } from "./addresses";
 import type { Page } from "./page";
 
@@ -68,7 +69,8 @@ export class Router {
     if (this.page.hasUnsavedInput?.()) this.drafts.set(this.openedAs, this.page);
     this.openedAs = location.hash;
     this.page = this.drafts.get(this.openedAs) ?? createPage();
-    this.drafts.delete(this.openedAs);
+    if (this.drafts.delete(this.openedAs))
+      toast("info", "This is your unfinished edit", ["It does not show what others have changed since. The preview does."]);
     this.element.replaceChildren(this.page.element);
     this.element.focus({ preventScroll: true });
     scrollTo(0, 0);

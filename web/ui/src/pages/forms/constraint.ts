@@ -98,6 +98,7 @@ export class ConstraintPage extends FormPage {
     const id = input({ name: "id", placeholder: "Made from your choices" });
     return {
       about,
+      merges: true,
       content: h(
         "div",
         { class: "fields pairs" },

@@ -25,6 +25,7 @@ export class GroupPage extends FormPage {
     const id = input({ name: "id", required: true });
     return {
       about: "The members of a group run on one node. They start in this order, and stop in the reverse order.",
+      merges: true,
       content: [
         !resource && h("div", { class: "fields" }, field("Name", id)),
         orderedList("member", [...members, ...freeResources(overview, "primitive")], members),
