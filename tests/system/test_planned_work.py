@@ -14,7 +14,8 @@ def roll(suite):
         lab = site.lab
         site.serve("location home web 10: n1", "rsc_defaults resource-stickiness=100")
         with suite.step("a roll does not go on while a health check fails"):
-            site.load("n1", CHECKED.format(interval="1s") + " health-check-failures=1000", "location at app 10: n1")
+            # It counts as down from the second failed check, so both commands must fit into one interval.
+            site.load("n1", CHECKED.format(interval="8s") + " health-check-failures=1000", "location at app 10: n1")
             site.idle("n1")
             site.says("n1", "touch /srv/ill")
             wait_for(lambda: "degraded" in site.text("n1"), PATIENCE, "a failed check", 0.2)

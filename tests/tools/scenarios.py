@@ -17,7 +17,8 @@ DIVIDED = ("tests/clients/test_health_alerts.py", "tests/fencing/test_two_node_r
            "tests/system/test_links.py", "tests/system/test_unasked_safety.py", "tests/upgrade/test_upgrade.py")
 # These scenarios are due more often than the rest of their scripts. Each is a job, and the rest is one more.
 APART = {"tests/web/test_browser.py": ["failover"], "tests/web/test_previews.py": ["members"],
-         "tests/web/test_disruptions.py": ["disruptions"], "tests/sbd/test_disks.py": ["outage_and_fencing"],
+         "tests/web/test_disruptions.py": ["disruptions"], "tests/web/test_two_admins.py": ["forms"],
+         "tests/sbd/test_disks.py": ["outage_and_fencing"],
          "tests/servers/test_real_servers.py": ["readme_web_server", "packages"]}
 
 

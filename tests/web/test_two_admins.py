@@ -194,8 +194,9 @@ def two_tabs(suite):
 
         with suite.step("a tab goes on working after its user has logged in anew in another one"):
             user.log_in("alice")
-            log_in_with_another_tab("alice")
             user.pick("app", "Stop")
+            browser.find(".command pre")
+            log_in_with_another_tab("alice")
             user.confirm("crm resource stop app")
         with suite.step("it does not act as another user, and keeps what was typed"):
             user.visit("edit?id=app")
