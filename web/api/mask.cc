@@ -207,11 +207,17 @@ Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real, const Se
   };
   if (unchanged || restored.empty()) return {};
   const std::vector<std::string> known = passwords_in(real), hidden = passwords_in(edited);
-  for (const auto& [slot, typed] : restored)
+  const MaskedObject fresh(edited, declared);
+  for (const auto& [slot, typed] : restored) {
+    if (std::ranges::any_of(fresh.secrets_at(slot),
+                            [&](const MaskedValue& each) { return each.shown.value() == typed; }))
+      continue;
+    // The value may have got a new password beside the old ones.
     for (const std::string& password : known)
       if (slot.attribute && slot.value().contains(password) && !typed.contains(password) &&
           !std::ranges::contains(hidden, password))
         return refuse(slot);
+  }
   return {};
 }
 
