@@ -279,9 +279,9 @@ def rights(suite, user, _, cluster):
         seen = bob.get("/api/v1/history?kind=change&limit=1000")["events"]
         expect(entry["journal"] and "first" not in json.dumps(seen) and entry["version"] in [each["version"] for each in seen],
                seen)
-        path = f"/api/v1/history/change?entry={entry['entry']}&journal={entry['journal']}"
+        path = f"/api/v1/history/change?entry={entry['journal_entry']}&journal={entry['journal']}"
         expect(alice.get(path)["difference"] and bob.request("GET", path).status == 403, bob.request("GET", path))
-        expect(alice.request("GET", f"/api/v1/history/change?entry={entry['entry']}&journal=n9").status == 404, "an unknown node")
+        expect(alice.request("GET", path + "9").status == 404, "an unknown node")
 
 
 def history(suite):
