@@ -60,6 +60,7 @@ class JoinedHistory : public testing::Test {
   std::vector<std::string> read(unsigned most = 100) {
     history = read_history(session, most).value();
     std::vector<std::string> lines;
+    lines.reserve(history.entries.size());
     for (const cli::JournalVersion& entry : history.entries)
       lines.push_back(entry.version + " " + entry.node + entry.note);
     return lines;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/edit/note.h"
+#include "admin/language/words.h"
 #include "admin/session/workspace.h"
 #include "base/local_time.h"
 #include "cib/document.h"

@@ -46,6 +46,7 @@ class StandstillFinder {
     for (const std::string& id : order | std::views::take(cli::kMostDetailedOutages))
       look_at(id, concerned.at(id));
     std::vector<Standstill> all;
+    all.reserve(statements_.size());
     for (const Statement& each : statements_)
       all.push_back({cli::printable(each.text()), each.hinders && !concern_.asks_for_standstill});
     if (concern_.resources.empty()) add_surroundings(all);
@@ -180,7 +181,7 @@ class StandstillFinder {
     }
     if (!instance.managed) return why_unmanaged(instance, "");
     if (reasons_.stop_all) return "stop-all-resources is set";
-    const std::string cause = cli::outage_cause({.id = id}, reasons_);
+    std::string cause = cli::outage_cause({.id = id}, reasons_);
     const auto need = std::ranges::find(reasons_.needs, id, &pengine::Need::resource);
     if (need == reasons_.needs.end() || need->needed_promoted || reasons_.quorum.matters() ||
         !seen.insert(need->needed).second)

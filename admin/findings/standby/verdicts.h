@@ -2,6 +2,7 @@
 #pragma once
 
 #include "admin/findings/standby/examination.h"
+#include "base/local_time.h"
 #include "report/format/json_line.h"
 
 namespace systole::cli {
