@@ -56,7 +56,7 @@ def members(suite):
             flag(lab, "pg", "score").unlink()
             cluster.load("n1", "location lead db role=Promoted 100: n3")
             cluster.wait_running("app", "n3", seconds=PATIENCE)
-            judge.check(on("restart", "db"), "Restart pg", "Restart app")
+            judge.check(on("restart", "db"), "Restart pg", "Restart app", assumes="same promotion scores")
         with suite.step("move, ban, clear, standby and online"):
             judge.check(on("move", "shop", node="n2"), "Move fs", "Move app")
             judge.check(on("clear", "shop"), "Move fs")
