@@ -37,7 +37,7 @@ crm::PutObjects statement(crm::Words words, bool replaces = false) {
 Result<Action> replacement(ActionRequest& request, crm::Operation operation, std::string_view what,
                            const Json& present) {
   const Json* before = request.members.any("before");
-  const bool overwrites = !request.members.choice("conflicts", {"mine"}).empty();
+  const bool overwrites = read_winner(request.members) == Winner::kMine;
   if (before != nullptr && *before != present && !overwrites)
     return fail(Errc::kConflict, "Someone has changed {} since this form was opened. Nothing was changed",
                 what);

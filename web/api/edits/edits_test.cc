@@ -111,6 +111,8 @@ TEST_F(EditsTest, TheFormsOfAConstraintAndOfAGroupKeepWhatOthersChanged) {
   EXPECT_THAT(refusal(home, 409), HasSubstr("score was set to '30' here and to '20' meanwhile"));
   act(won_by(home, "mine"));
   EXPECT_THAT(shown(), HasSubstr("location home web 30: node2"));
+  crm("configure delete home");
+  refusal(won_by(home, "theirs"), 409);
 }
 
 TEST_F(EditsTest, ADeletionEndsIfSomeoneStartsTheResourceDuringItsStop) {
