@@ -159,6 +159,7 @@ Json masked_difference(const cib::Document& before, const cib::Document& after, 
 
 bool is_edited_mask(std::string_view typed, std::string_view shown) {
   if (!crm::has_mask(shown) || typed == shown) return false;
+  if (typed == "*" || typed == "**") return true;
   for (std::size_t begin = typed.find("***"); begin != std::string_view::npos;) {
     const std::size_t end = std::min(typed.find_first_not_of('*', begin), typed.size());
     if (end - begin != crm::kObscured.size()) return true;
@@ -169,7 +170,7 @@ bool is_edited_mask(std::string_view typed, std::string_view shown) {
 
 Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real, const SecretNames& declared) {
   std::vector<MaskSlot> slots = slots_of(edited);
-  std::erase_if(slots, [](const MaskSlot& slot) { return !slot.value().contains("***"); });
+  std::erase_if(slots, [](const MaskSlot& slot) { return !slot.value().contains('*'); });
   if (slots.empty()) return {};
   const auto refuse = [&](const MaskSlot& slot) {
     return fail(Errc::kInvalidConfig,

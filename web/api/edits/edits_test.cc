@@ -157,7 +157,7 @@ TEST_F(EditsTest, AnOperationKeepsItsHiddenPartsAndGivesThemToNoOther) {
 TEST_F(EditsTest, NoPartOfAMaskBecomesAValue) {
   crm("configure primitive db Db params password=hunter22 host=\"PORT=1 DB_PASSWORD=hunter33 "
       "TOKEN=hunter44\"");
-  for (const char* typed : {"*****8", "******8", "8******", "*****", "*******"}) {
+  for (const char* typed : {"*****8", "******8", "8******", "*****", "*******", "**"}) {
     Json edit = form("db");
     edit["parameters"]["password"] = typed;
     EXPECT_THAT(refusal(edit, 422), HasSubstr("type it in")) << typed;
