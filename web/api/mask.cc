@@ -126,6 +126,26 @@ std::optional<std::string> real_value(const MaskSlot& slot, std::vector<MaskedVa
   return with_passwords(slot.value(), candidates[0]);
 }
 
+// Text beside a mask can become a part of the password, or keep it from being recognised as one. `slot` is in
+// `edited`, and had the value `typed` before its passwords were restored.
+bool stays_hidden(const MaskSlot& slot, const std::string& typed, pugi::xml_node edited, pugi::xml_node real,
+                  const SecretNames& declared) {
+  const MaskedObject fresh(edited, declared);
+  const auto is_as_typed = [&](const MaskedValue& each) { return each.shown.value() == typed; };
+  if (!slot.attribute || std::ranges::any_of(fresh.secrets_at(slot), is_as_typed)) return true;
+  // The value may have got a new password beside the old ones.
+  const auto passwords_in = [&](pugi::xml_node object) {
+    pugi::xml_document copy;
+    crm::with_placeholders(copy.append_copy(object));
+    return crm::Redactor().declare(declared).redact_tree(copy.first_child());
+  };
+  const std::vector<std::string> hidden = passwords_in(edited);
+  return std::ranges::none_of(passwords_in(real), [&](const std::string& password) {
+    return slot.value().contains(password) && !typed.contains(password) &&
+           !std::ranges::contains(hidden, password);
+  });
+}
+
 }  // namespace
 
 cib::Document Mask::masked(const cib::Document& document) {
@@ -200,25 +220,9 @@ Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real, const Se
     slot.set(*value);
     restored.emplace_back(slot, typed);
   }
-  // Text beside a mask can become a part of the password, or keep it from being recognised as one.
-  const auto passwords_in = [&](pugi::xml_node object) {
-    pugi::xml_document copy;
-    crm::with_placeholders(copy.append_copy(object));
-    return crm::Redactor().declare(declared).redact_tree(copy.first_child());
-  };
-  if (unchanged || restored.empty()) return {};
-  const std::vector<std::string> known = passwords_in(real), hidden = passwords_in(edited);
-  const MaskedObject fresh(edited, declared);
-  for (const auto& [slot, typed] : restored) {
-    if (std::ranges::any_of(fresh.secrets_at(slot),
-                            [&](const MaskedValue& each) { return each.shown.value() == typed; }))
-      continue;
-    // The value may have got a new password beside the old ones.
-    for (const std::string& password : known)
-      if (slot.attribute && slot.value().contains(password) && !typed.contains(password) &&
-          !std::ranges::contains(hidden, password))
-        return refuse(slot);
-  }
+  if (unchanged) return {};
+  for (const auto& [slot, typed] : restored)
+    if (!stays_hidden(slot, typed, edited, real, declared)) return refuse(slot);
   return {};
 }
 
