@@ -33,8 +33,9 @@ std::string remedy_of(const Rollout& rollout) {
   const std::string clone = shell_quoted(rollout.clone);
   std::string remedy = fmt::format(
       "see crm explain {0} and crm resource logs {0}. {1}, and run crm resource cleanup {0}", clone,
-      rollout.asked > 0 ? "Put a working program back"
-                        : "Go back with crm configure undo. Or mend the cause");
+      rollout.asked > 0
+          ? "Put a working program back"
+          : "Go back with crm configure undo VERSION, which crm history log shows. Or mend the cause");
   // Only if the fault may be the node's, and never for the last instance that serves.
   if (rollout.asked == 0 && rollout.waiting.size() > 1 && rollout.renewed.empty() &&
       std::ranges::includes(rollout.excused, rollout.tried))
