@@ -28,5 +28,5 @@ if(TARGET agent_PostgreSQL AND NOT SYSTOLE_FUZZ)
 endif()
 
 # What earlier releases have stored is read by most modules.
-test_program(stored_formats_test SOURCES stored_formats/release_040_test.cc
+test_program(stored_formats_test SOURCES stored_formats/releases_test.cc
   USES balancer_ledger controller crm_shell postgresql_agent process_agent qdevice)
