@@ -15,6 +15,7 @@
 #include "pengine/analysis/prediction/marks.h"
 #include "pengine/analysis/reasons.h"
 #include "pengine/analysis/simulate.h"
+#include "pengine/graph/plan.h"
 #include "report/format/output.h"
 
 namespace systole::crm {
@@ -72,6 +73,25 @@ void add_later_turns(const cib::restarts::Notes& notes, std::vector<ForecastStep
   }
 }
 
+// The scheduler names one origin for a resource that restarts or moves, also if it is active on several
+// nodes.
+void add_further_stops(pengine::Plan& plan) {
+  std::map<std::string, std::set<std::string>> origins;
+  for (const pengine::Decision& decision : plan.decisions) origins[decision.resource].insert(decision.from);
+  const std::size_t told = plan.decisions.size();
+  for (const pengine::Action& action : plan.graph.actions) {
+    if (action.kind != pengine::Action::Kind::kResource || action.task != "stop") continue;
+    const auto named = origins.find(action.long_id.empty() ? action.resource : action.long_id);
+    if (named == origins.end() || !named->second.insert(action.node).second) continue;
+    pengine::Decision& stop = plan.decisions.emplace_back();
+    stop.resource = named->first;
+    stop.action = "Stop";
+    stop.from = action.node;
+    stop.reason = "being multiply active";
+  }
+  if (plan.decisions.size() > told) pengine::engine::write_texts(plan.decisions);
+}
+
 // New parameters clear the failures of the old ones. What that lets start is in the plan after it.
 std::pair<pengine::Plan, cib::restarts::Notes> telling_plan(const cib::Document& document,
                                                             const pengine::Options& options) {
@@ -88,6 +108,7 @@ std::pair<pengine::Plan, cib::restarts::Notes> telling_plan(const cib::Document&
 // The scheduler takes every fencing to succeed. This marks what would wait for one that cannot.
 std::vector<ForecastStep> feasible_steps(const cib::Document& document, const pengine::Options& options) {
   auto [plan, notes] = telling_plan(document, options);
+  add_further_stops(plan);
   sort_by_turn(plan);
   std::vector<ForecastStep> steps;
   steps.reserve(plan.decisions.size());

@@ -287,6 +287,16 @@ TEST_F(Restarts, PreviewsAndExplanationsShowARollout) {
   EXPECT_THAT(preview("1"), AllOf(testing::ContainsRegex("Start +shop.*node1"), Not(HasSubstr("node2"))));
 }
 
+TEST_F(Restarts, ThePreviewOfAnUnclonedResourceNamesEachNodeOnWhichItStops) {
+  cib::Document after = cluster_.document.clone();
+  const pugi::xml_node clone = after.root().select_node("//clone[@id='shops']").node();
+  clone.parent().append_copy(clone.child("primitive"));
+  clone.parent().remove_child(clone);
+  const std::string preview = preview_text(cluster_.document, after, WallTime(Seconds(clock_)));
+  for (const std::string node : {"node1", "node2", "node3"})
+    EXPECT_THAT(preview, testing::ContainsRegex("(Stop|Restart|Move) +shop +\\( *" + node));
+}
+
 TEST_F(Restarts, ARestartThatWouldSpreadAHaltedVersionIsNamed) {
   configure("primitive base Dummy params fake=1\norder o Mandatory: base shops");
   wait();
