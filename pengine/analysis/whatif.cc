@@ -523,8 +523,12 @@ void dead_ends(const Situation& s, LocalTime now, const Memory& memory, WhatIf& 
   const ClusterStatus status = cluster_status(s.document, now);
   for (const NodeStatus& node : status.nodes) {
     if (node.shutdown && node.online)
-      out.dead_ends.push_back(
-          fmt::format("{} cannot stop its resources, so it does not finish shutting down", node.name));
+      out.dead_ends.push_back(fmt::format(
+          "{} cannot stop its resources, so its shutdown waits until shutdown-escalation has passed{}",
+          node.name,
+          status.properties.fencing
+              ? ""
+              : "; it then leaves, and without fencing the other nodes start those resources a second time"));
     if (node.unclean && !s.unfenced.contains(node.name))
       out.dead_ends.push_back(fmt::format("{} is unclean and is not fenced{}", node.name,
                                           plan.quorate ? "" : ": a partition without quorum fences nobody"));

@@ -1,6 +1,7 @@
 // What if: events in words, where everything ends up, and surveys that take short cuts and miss nothing.
 #include "pengine/analysis/whatif.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -71,6 +72,15 @@ TEST(WhatIf, AnExpiredFailureIsNotThatOfAResourceWithALongerName) {
                 R"(<rsc_location id="l" rsc="web2" node="n1" score="100"/>)",
                 n1 + online("2", stopped("web") + started("web2"))));
   EXPECT_EQ(fate(what(document, {"n2 dies"}), "web2"), Fate::kStops);
+}
+
+TEST(WhatIf, WithoutFencingTheShutdownOfANodeWithABlockedResourceDoublesIt) {
+  Situation s{parse(cib(nv("stonith-enabled", "false"), dummy("web"), "",
+                        online("1", started("web")) + online("2", stopped("web"))))};
+  ASSERT_TRUE(inject_op(s.document, {"web", "stop", "n1", 0, 1}, {}));
+  EXPECT_THAT(
+      what(s.document, {"n1 leaves"}).dead_ends,
+      ::testing::Contains(::testing::HasSubstr("the other nodes start those resources a second time")));
 }
 
 TEST(WhatIf, WithoutItsOnlyDeviceANodesServicesAreLost) {
