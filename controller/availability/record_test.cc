@@ -172,6 +172,24 @@ TEST_F(AvailabilitySummary, AMoveHasTheCauseOfTheUnplannedPartOfItsOutage) {
             std::tuple("n1", "failure", "n2", "start: error"));
 }
 
+TEST_F(AvailabilitySummary, AMembersMovesFromBeforeItWasGroupedStayListed) {
+  const Catalog catalog(*cib::Document::parse(
+      R"(<cib><configuration><resources><group id="g"><primitive id="r" class="ocf" type="Dummy"/></group>)"
+      "</resources></configuration><status/></cib>"));
+  record.add({kEpoch + 600, "g", State::kUp, "", "n1"});
+  for (const char* id : {"r", "g"}) {
+    record.add({kEpoch + 700, id, State::kPlanned, "move", "n1"});
+    record.add({kEpoch + 710, id, State::kUp, "", "n3"});
+  }
+  ipc::AvailabilityRequest request;
+  request.set_most_events(10);
+  const auto answer = summarize(record, catalog, {kEpoch + 1000, kEpoch + 1000, 0}, request);
+  std::string moves;
+  for (const auto& event : answer->events())
+    moves += event.resource() + " " + event.from() + " " + event.node() + ",";
+  EXPECT_EQ(moves, "g n1 n3,r n2 n1,r n1 n2,");
+}
+
 TEST_F(AvailabilitySummary, APeriodCutsOutagesAtItsEdges) {
   const auto r = ask(kEpoch + 105, kEpoch + 202)->resources(0);
   EXPECT_EQ(std::tuple(r.up_ms(), r.unplanned_ms(), r.planned_ms()), std::tuple(90, 5, 2));

@@ -224,9 +224,13 @@ struct Happening {
   const Entry *entry, *left = nullptr, *outage = nullptr;
 };
 
-void find_moves(const Record::Series& series, std::vector<Happening>& found) {
+// In the order of time.
+std::vector<Happening> moves_of(const Record& record, const std::string& resource) {
+  std::vector<Happening> found;
+  const auto series = record.states().find(resource);
+  if (series == record.states().end()) return found;
   const Entry *left = nullptr, *outage = nullptr;
-  for (const Entry* entry : series) {
+  for (const Entry* entry : series->second) {
     if (entry->is_down() && (outage == nullptr || outage->state < entry->state)) outage = entry;
     if (entry->state == State::kDeleted) left = outage = nullptr;
     if (entry->state != State::kUp) continue;
@@ -235,17 +239,27 @@ void find_moves(const Record::Series& series, std::vector<Happening>& found) {
     left = entry;
     outage = nullptr;
   }
+  return found;
 }
 
-// The members of a container move with it, so only its own moves are listed.
+// A container arrives when its last member has.
+bool is_part_of(const Happening& move, const std::vector<Happening>& containers_moves) {
+  const auto whole = std::ranges::lower_bound(containers_moves, move.entry->at, {},
+                                              [](const Happening& h) { return h.entry->at; });
+  return whole != containers_moves.end() && whole->left->at <= move.entry->at &&
+         whole->entry->node == move.entry->node;
+}
+
+// The move of a member is left out if it was part of its container's.
 void list_events(const Record& record, const Period& period, std::size_t most, Answer& answer) {
   if (most == 0) return;
   std::vector<Happening> found;
   for (const Answer::Resource& resource : answer.resources()) {
     if (const auto events = record.events().find(resource.id()); events != record.events().end())
       for (const Entry* entry : events->second) found.push_back({entry});
-    const auto states = record.states().find(resource.id());
-    if (states != record.states().end() && resource.parent().empty()) find_moves(states->second, found);
+    const std::vector<Happening> containers_moves = moves_of(record, resource.parent());
+    for (const Happening& move : moves_of(record, resource.id()))
+      if (!is_part_of(move, containers_moves)) found.push_back(move);
   }
   std::erase_if(found,
                 [&](const Happening& h) { return h.entry->at < period.from || h.entry->at > period.to; });
