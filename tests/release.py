@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Runs the default parts and every part with real programs, and records the commit on which each job has passed.
 
-A job is due until it has passed. After a fix, the default parts are due again, and those that tests/tools/touched.py names
-for the changed module. The run can be interrupted at any moment.
+A job is due until it has passed. After a fix, the default parts, system-long and sim-long are due again, and those that
+tests/tools/touched.py names for the changed module. The run can be interrupted at any moment.
 The exit status is 0 only if all jobs that were asked for have passed. docs/design/testing.md has the rules.
 """
 import argparse
@@ -23,7 +23,10 @@ OUTSIDE = ["asan", "fuzz", *run.BUILDS]
 # The deadlines are judged in the jobs of the other parts.
 PARTS = [part for part in run.DEFAULT + run.NAMED if part not in [*OUTSIDE, "deadlines"]]
 # Each of these is one job. Only a build knows the suites, and the comparison with Pacemaker judges what the simulator has saved.
-UNDIVIDED = {"unit": Lane.ALONE, "asan-core": Lane.ALONE, "tsan": Lane.ALONE, "unit-long": Lane.BACKGROUND, "sim": Lane.BACKGROUND}
+UNDIVIDED = {"unit": Lane.ALONE, "asan-core": Lane.ALONE, "tsan": Lane.ALONE, "unit-long": Lane.BACKGROUND, "sim": Lane.BACKGROUND,
+             "sim-long": Lane.BACKGROUND}
+# Every change of the product makes these parts due.
+ALWAYS_DUE = [*run.DEFAULT, "system-long", "sim-long"]
 READ_ALL = ("layout", "fmt", "lint")
 READ_SUITE = ("conformance", "unit", "asan-core", "tsan")
 DRAW_SEEDS = ("chaos", "chaos-past", "chaos-sick", "chaos-chores", "chaos-drawn", "chaos-restarts", "postgresql",
@@ -48,7 +51,7 @@ def is_among(name: str, patterns: tuple[str, ...]) -> bool:
 
 
 def checks_of(part: str, scripts: Scripts) -> Iterator[Check]:
-    default = part in run.DEFAULT
+    default = part in ALWAYS_DUE
     if part in UNDIVIDED:
         build = Job(f"build-{part}", [sys.executable, RUNNER, "--build-only", part], results.of_build, 6 * 3600)
         yield Check(part, Job(part, [sys.executable, RUNNER, part], results.of_script, 6 * 3600), (build,), UNDIVIDED[part],

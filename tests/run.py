@@ -2,10 +2,10 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, which compile the code once. docs/design/testing.md describes each part.
-  default parts   layout models sim unit conformance differential-few system remote browser readme chaos-few sbd-few
+  default parts   layout sim unit conformance differential-few system remote browser readme chaos-few sbd-few
   CI adds         fmt lint
-  further parts   unit-long servers fencing lvs clients migration storage corosync web replicas differential asan-core asan
-                  tsan deadlines mutants fuzz tutorials roll upgrade portable routed
+  further parts   system-long sim-long unit-long models servers fencing lvs clients migration storage corosync web replicas
+                  differential asan-core asan tsan deadlines mutants fuzz tutorials roll upgrade portable routed
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
@@ -26,16 +26,16 @@ from typing import Callable, Iterable, Optional
 
 from tools import history, results, suites
 from tools.jobs import CORES, ROOT, Job, Runner, Stage, exit_on_signals
-from tools.scenarios import job_of, jobs_of, scenarios_of
+from tools.scenarios import VARIANTS, job_of, jobs_of, scenarios_of
 from tools.touched import SUBJECTS, Scripts
 
-DEFAULT = ["layout", "models", "sim", "unit", "conformance", "differential-few", "system", "remote", "browser", "readme",
-           "chaos-few", "sbd-few"]
+DEFAULT = ["layout", "sim", "unit", "conformance", "differential-few", "system", "remote", "browser", "readme", "chaos-few",
+           "sbd-few"]
 LINT = ["fmt", "lint"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
-NAMED = [*LINT, "asan-core", "unit-long", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web",
-         "replicas", "differential", "routed", "tutorials", "roll", "chaos", "postgresql", "keepalived", "sbd", "upgrade", "portable",
-         "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
+NAMED = [*LINT, "system-long", "sim-long", "models", "asan-core", "unit-long", "servers", "fencing", "lvs", "clients",
+         "migration", "storage", "corosync", "web", "replicas", "differential", "routed", "tutorials", "roll", "chaos",
+         "postgresql", "keepalived", "sbd", "upgrade", "portable", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -52,6 +52,7 @@ WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py
                     "test_programs.py", "test_tools.py", "test_early_query.py", "test_quorum_devices.py", "test_peer_results.py",
                     "test_lab_writer.py", "test_direct_routing.py", "test_demo.py")
 OVER_COROSYNC = "tests/system/test_corosync_provider.py"  # It also runs some scenarios of other scripts over Corosync.
+LABS_AT_ONCE = 2 * CORES  # Tests with real daemons in namespaces mostly wait.
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 REMOTE_SEEDS = ["664100122", "664100169", "664100654"]  # Seeds of the profile "remote" that once failed.
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
@@ -73,6 +74,18 @@ Filter = Callable[[str], bool]
 
 def scripts_in(directory: str) -> list[str]:
     return sorted(os.path.relpath(path, ROOT) for path in (ROOT / "tests" / directory).glob("test_*.py"))
+
+
+def system_jobs(parts: list[str]) -> list[Job]:
+    """The parts "system" and "system-long" together run each scenario of tests/system once."""
+    jobs = []
+    for path in scripts_in("system"):
+        variants = VARIANTS.get(os.path.basename(path), [])
+        if "system" in parts:
+            jobs += jobs_of(path, "", variants)
+        if "system-long" in parts:
+            jobs += [job_of(path, "", name) for name in variants]
+    return jobs
 
 
 def has_deadlines(path: str) -> bool:
@@ -139,15 +152,27 @@ class Plan:
                 return stage
         return self.build("programs", "release", ["programs", "systole-sim"], background=False)
 
-    def real(self, name: str, paths: list[str], prefix: str = "", at_once: int = 1, **environment: str) -> None:
+    def real(self, name: str, paths: list[str], prefix: str = "", **environment: str) -> None:
         """Tests with real daemons."""
         if paths:
             jobs = [job for path in paths for job in jobs_of(path, prefix, (), **environment)]
-            self.add(name, jobs, self.programs(), at_once=at_once)
+            self.add(name, jobs, self.programs(), at_once=1)
 
-    def corosync(self, with_system: bool) -> None:
-        """Each scenario runs once over Corosync. The part "system" has those of OVER_COROSYNC."""
-        jobs = [] if with_system else jobs_of(OVER_COROSYNC)
+    def labs(self, parts: list[str]) -> None:
+        """These parts share a stage, so that none of them waits for the last job of another."""
+        paths = scripts_in("conformance") if "conformance" in parts else []
+        if "remote" in parts:
+            paths += scripts_in("remote")
+            if "system" not in parts:
+                paths += ["tests/system/test_bundles.py", "tests/system/test_remote_nodes.py"]
+        if jobs := [job for path in paths for job in jobs_of(path)] + system_jobs(parts):
+            name = ", ".join(filter(parts.__contains__, ("conformance", "remote", "system", "system-long")))
+            self.add(name, jobs, self.programs(), at_once=LABS_AT_ONCE)
+
+    def corosync(self, parts: list[str]) -> None:
+        """Each scenario runs once over Corosync. The parts "system" and "system-long" have those of OVER_COROSYNC."""
+        planned = system_jobs(parts)
+        jobs = [job for job in jobs_of(OVER_COROSYNC) if job not in planned]
         borrowed = [name.split(".") for name in scenarios_of(OVER_COROSYNC) if "." in name]
         for path in scripts_in("system") + scripts_in("fencing"):
             if os.path.basename(path) not in WITHOUT_PROVIDER:
@@ -155,29 +180,35 @@ class Plan:
                 jobs += jobs_of(path, "corosync-", without, SYSTOLE_LAB_PROVIDER="corosync")
         self.add("corosync", jobs, self.programs(), at_once=CORES + 1)
 
-    def sim(self) -> None:
+    def sim(self, part: str) -> None:
+        """The part "sim" plays the first half of each campaign and the single seeds, and "sim-long" the second half."""
         program, seeds = "build/release/bin/systole-sim", int(os.environ.get("SYSTOLE_SIM_SEEDS", "120"))
-        shutil.rmtree(RESTLESS, ignore_errors=True)
-        RESTLESS.mkdir(parents=True)
-        campaign = [program, "--twice", "--first", "1", "--save-restless", str(RESTLESS)]
-        remote = [program, "--twice", "--save-restless", str(RESTLESS), "--profile", "remote"]
-        jobs = [Job("sim-seeds", [*campaign, "--seeds", str(seeds)]),
-                Job("sim-remote", [*remote, "--seeds", str(seeds // 4)]),
-                Job("sim-past", [*campaign, "--profile", "past", "--seeds", str(seeds // 4)]),
-                Job("sim-sbd", [*campaign, "--profile", "sbd", "--seeds", str(seeds // 4)]),
-                Job("sim-health", [program, "--health", "--seeds", str(seeds // 6)]),
-                Job("sim-sick", [program, "--profile", "sick", "--health", "--seeds", str(seeds // 6)]),
-                Job("sim-restless", [*campaign, "--scenario", "never-rests", "--seeds", "1"]),
-                Job("sim-large", [program, "--seed", LARGE_SEED]),
-                *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS),
-                *(Job(f"sim-{seed}", [program, "--profile", "remote", "--seed", seed]) for seed in REMOTE_SEEDS),
-                *(Job(f"sim-known-{fault}", [sys.executable, "tests/tools/known_fault.py", checker,
-                                             program, *options, "--seed", seed])
-                  for seed, options, checker, fault in KNOWN_FAULTS)]
-        played = self.add("sim", jobs, self.programs(), background=True)
-        inputs = ["tests/inputs/restless", str(RESTLESS)]
-        judge = Job("restless", [sys.executable, "tests/differential/restless.py", *inputs], results.of_script)
-        self.add(judge.name, [judge], played, background=True)
+        saved = RESTLESS / part
+        shutil.rmtree(saved, ignore_errors=True)
+        saved.mkdir(parents=True)
+        twice = [program, "--twice", "--save-restless", str(saved)]
+
+        def campaign(name: str, command: list[str], count: int) -> Job:
+            half = count // 2
+            first, played = (1, half) if part == "sim" else (1 + half, count - half)
+            return Job(f"{part}-{name}", [*command, "--first", str(first), "--seeds", str(played)])
+
+        jobs = [campaign("seeds", twice, seeds),
+                *(campaign(profile, [*twice, "--profile", profile], seeds // 4) for profile in ("remote", "past", "sbd")),
+                campaign("health", [program, "--health"], seeds // 6),
+                campaign("sick", [program, "--profile", "sick", "--health"], seeds // 6),
+                Job(f"{part}-restless", [*twice, "--scenario", "never-rests", "--seeds", "1"])]
+        if part == "sim":
+            jobs += [Job("sim-large", [program, "--seed", LARGE_SEED]),
+                     *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS),
+                     *(Job(f"sim-{seed}", [program, "--profile", "remote", "--seed", seed]) for seed in REMOTE_SEEDS),
+                     *(Job(f"sim-known-{fault}", [sys.executable, "tests/tools/known_fault.py", checker,
+                                                  program, *options, "--seed", seed])
+                       for seed, options, checker, fault in KNOWN_FAULTS)]
+        campaigns = self.add(part, jobs, self.programs(), background=True)
+        inputs = ["tests/inputs/restless", str(saved)]
+        judge = Job(f"restless-{part}", [sys.executable, "tests/differential/restless.py", *inputs], results.of_script)
+        self.add(judge.name, [judge], campaigns, background=True)
 
     def differential(self, name: str, seeds: str) -> None:
         jobs = [Job(name, [sys.executable, "tests/differential/main.py", seeds], results.of_script, 2 * 3600),
@@ -254,15 +285,13 @@ def plan_parts(parts: list[str]) -> Plan:
     if {"upgrade", "fencing", "web", "corosync", "roll"} & set(parts):  # They have clusters of two releases.
         job = Job("build-previous", [sys.executable, "-m", "lab.previous_release"], results.of_build, 7200, {"PYTHONPATH": "tests"})
         plan.add(job.name, [job], plan.programs())
-    for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web", "replicas",
-                 "roll", "routed", "upgrade"):
+    plan.labs(parts)
+    for part in ("servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web", "replicas", "roll", "routed",
+                 "upgrade"):
         if part in parts:
-            plan.real(part, scripts_in(part), "" if part == "system" else f"{part}-", CORES + 1 if part == "system" else 1)
-    if "remote" in parts:
-        ordinary = [] if "system" in parts else ["tests/system/test_bundles.py", "tests/system/test_remote_nodes.py"]
-        plan.real("remote", scripts_in("remote") + ordinary, at_once=CORES)
+            plan.real(part, scripts_in(part), f"{part}-")
     if "corosync" in parts:
-        plan.corosync("system" in parts)
+        plan.corosync(parts)
     plan.chaos(parts)
     if "postgresql" in parts:
         plan.postgresql()
@@ -272,15 +301,13 @@ def plan_parts(parts: list[str]) -> Plan:
         plan.sbd("sbd" in parts)
     if "portable" in parts:
         plan.portable()
-    if "conformance" in parts:
-        plan.real("conformance", scripts_in("conformance"))
     if "browser" in parts and "web" not in parts:
         jobs = [job_of("tests/web/test_previews.py", "", "members"), job_of("tests/web/test_browser.py", "", "failover"),
                 job_of("tests/web/test_disruptions.py", "", "disruptions"), job_of("tests/web/test_two_admins.py", "", "forms")]
-        plan.add("browser", jobs, plan.programs(), at_once=1)
+        plan.add("browser", jobs, plan.programs())
     if "readme" in parts and "servers" not in parts:
         plan.add("readme", [job_of("tests/servers/test_real_servers.py", "", "readme_web_server")], plan.programs())
-    if {"sim", "differential", "differential-few"} & set(parts):
+    if {"sim", "sim-long", "differential", "differential-few"} & set(parts):
         plan.programs()
     if "unit" in parts:
         release = plan.build("unit", "release", ["suites"])
@@ -296,8 +323,8 @@ def plan_parts(parts: list[str]) -> Plan:
                     **FEW_SEEDS)
     if "unit-long" in parts:
         plan.suites("unit-long", "release", plan.build("unit-long", "release", ["all"]), SEEDED.__contains__, True)
-    if "sim" in parts:
-        plan.sim()
+    for part in filter(parts.__contains__, ("sim", "sim-long")):
+        plan.sim(part)
     if "differential" in parts or "differential-few" in parts:
         plan.differential("differential-few", FEW_CLUSTERS)
     if "differential" in parts:
@@ -352,7 +379,8 @@ def plan_changed(files: set[str]) -> Plan:
         plan.real(part, paths, f"{part}-")
     plan.lint(sorted(files))
     if touched("systole-sim", sources) or "tests/differential/restless.py" in files:
-        plan.sim()
+        plan.sim("sim")
+        plan.sim("sim-long")
     if any(file.startswith(("pengine/", "tests/differential/")) for file in sources):
         plan.differential("differential-few", FEW_CLUSTERS)
     if long := [suite for suite in chosen if suite in LONG]:

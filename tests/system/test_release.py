@@ -18,7 +18,7 @@ from unittest import mock
 from lab.harness import Suite, deadline, expect, main, own_ring, wait_for
 import release
 import run
-from tools import history, scenarios, touched
+from tools import history, touched
 from tools.jobs import ROOT
 from tools.release_packages import PACKAGES
 from tools.release_record import Lane
@@ -296,14 +296,16 @@ def real_jobs(suite):
             refusal = subprocess.run([sys.executable, path, "--scenario", "?"], cwd=ROOT, capture_output=True, text=True).stderr
             offered = refusal.partition("there are:")[2].split()
             ran = []
-            for choice in (job.command[2:] for job in scenarios.jobs_of(path)):
-                ran += choice[1:] if choice[0] == "--scenario" else [name for name in offered if name not in choice]
+            for choice in (check.job.command[2:] for check in listed
+                           if check.job.command[1] == path and not check.job.environment):
+                ran += choice[1:] if choice[:1] == ["--scenario"] else [name for name in offered if name not in choice]
             expect(os.geteuid() != 0 or sorted(ran) == sorted(offered), f"{path} has {offered}, and its jobs run {ran}")
     with suite.step("the default parts are within the release test, and no scenario runs twice over one provider"):
         whole = {(check.job.command[1], *check.job.environment) for check in listed if len(check.job.command) == 2}
         expect(not [check for check in listed if "--scenario" in check.job.command
                     and (check.job.command[1], *check.job.environment) in whole], "a scenario runs beside its whole script")
-        expect({check.part for check in listed if check.default} == set(run.DEFAULT), "a default part has no job")
+        expect({check.part for check in listed if check.default} == {*run.DEFAULT, "system-long", "sim-long"},
+               "a part that every change makes due has no job")
         expect(checks["corosync-test_failover"].job.command[2:] == ["--except", "deaths", "daemon_killed", "device_fails"] and
                not [name for name in checks if name.startswith("corosync-test_corosync_provider")], "over Corosync")
     with suite.step("jobs with guests share the machine with no lab, and the previous release is built only for its users"):
@@ -339,7 +341,7 @@ def real_jobs(suite):
         product = [file for file in files if not file.startswith(("tests/", "docs/")) and not file.endswith(".md")]
         expect(not (missing := [file for file in product if not release.is_among(file, touched.PARTS_OF)]), missing)
         for pattern, parts in touched.PARTS_OF.items():
-            expect(fnmatch.filter(files, pattern) and set(parts.split()) <= set(release.PARTS) - set(run.DEFAULT), pattern)
+            expect(fnmatch.filter(files, pattern) and set(parts.split()) <= set(release.PARTS) - set(release.ALWAYS_DUE), pattern)
         for command in touched.CHECK_PACKAGED_PAGES + sum(touched.READERS.values(), []):
             expect(any(shlex.join(check.job.command[1:]).startswith(command) for check in listed), command)
     with suite.step("a file makes the jobs due that the tables name, or that import or read it"):

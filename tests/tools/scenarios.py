@@ -20,6 +20,23 @@ APART = {"tests/web/test_browser.py": ["failover"], "tests/web/test_previews.py"
          "tests/web/test_disruptions.py": ["disruptions"], "tests/web/test_two_admins.py": ["forms"],
          "tests/sbd/test_disks.py": ["outage_and_fencing"],
          "tests/servers/test_real_servers.py": ["readme_web_server", "packages"]}
+# The scenarios of tests/system that are in the part "system-long": further variants of what the part "system" tests.
+VARIANTS = {"test_any_service.py": ["retries"],
+            "test_corosync_provider.py": ["daemon_killed", "device_fails", "while_it_runs", "while_the_daemon_is_away",
+                                          "death_match", "every_corosync_is_silent", "the_first_corosync_wakes",
+                                          "a_lone_corosync_dies"],
+            "test_crashes.py": ["loop_over_corosync"],
+            "test_daily_work.py": ["unfinished_restarts"],
+            "test_failed_devices.py": ["recovery"],
+            "test_harmless_checks.py": ["later_resources", "slow_start"],
+            "test_incidents.py": ["many_nodes", "one_way"],
+            "test_links.py": ["active", "rr", "eight_links", "new_interfaces"],
+            "test_one_verdict.py": ["hosts", "remote"],
+            "test_process_agent.py": ["debugging", "watching"],
+            "test_release.py": ["overlap", "guests", "false_passes", "deadlines", "campaigns"],
+            "test_ring_changes.py": ["silent_dns"],
+            "test_trackers.py": ["agent"],
+            "test_vrrp_states.py": ["states"]}
 
 
 def names_in(node: ast.expr, constants: dict[str, ast.expr]) -> Iterator[str]:

@@ -1,7 +1,7 @@
 """Which test scripts a changed file touches.
 
-./dev test changed runs those that are likely to notice a change at once. ./dev test release repeats the default parts, and
-those that PARTS_OF names.
+./dev test changed runs those that are likely to notice a change at once. ./dev test release repeats the parts in its
+ALWAYS_DUE, and those that PARTS_OF names.
 """
 import ast
 import dataclasses
@@ -19,7 +19,7 @@ SUBJECTS = {"system": ["tests/lab/power.sh", "tests/lab/fence_bench"],
             "fencing": ["agents/fence/*"],
             "lvs": ["agents/lvs/*", "balancer/ipvs/*"],
             "web": ["web/*"]}
-# The parts of the release test that a changed file makes due again, besides the default parts. Every matching row counts.
+# The parts of the release test that a changed file makes due again, besides its ALWAYS_DUE. Every matching row counts.
 # A file that is in no row, and is neither a page nor a test, makes everything due.
 PARTS_OF = {
     "admin/*": "clients web",
