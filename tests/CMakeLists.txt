@@ -29,4 +29,4 @@ endif()
 
 # What earlier releases have stored is read by most modules.
 test_program(stored_formats_test SOURCES stored_formats/releases_test.cc
-  USES balancer_ledger controller crm_shell postgresql_agent process_agent qdevice)
+  USES balancer_ipvs controller crm_shell postgresql_agent process_agent qdevice)

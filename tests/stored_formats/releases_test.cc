@@ -1,14 +1,27 @@
 // What releases 0.4.0 and 0.5.0 have stored (tests/fixtures/README.md) opens whole.
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include <csignal>
+#include <cstdlib>
+
+#include "admin/findings/checks/check_results.h"
+#include "admin/findings/routing/routed_addresses.h"
+#include "admin/findings/weak_spots.h"
 #include "admin/operations/roll/roll_proof.h"
 #include "admin/operations/roll/roll_retreat.h"
 #include "agents/postgresql/archive/backlog.h"
+#include "agents/postgresql/archive/orphan.h"
+#include "agents/postgresql/instance.h"
 #include "agents/postgresql/repair.h"
 #include "agents/process/record.h"
+#include "balancer/ipvs/fake_table.h"
+#include "balancer/ipvs/host.h"
 #include "balancer/ipvs/ledger.h"
+#include "balancer/ipvs/machine.h"
 #include "base/os/asio_runtime.h"
 #include "base/text.h"
 #include "cib/agents/basis.h"
@@ -40,6 +53,7 @@
 #include "membership/testing/memory_files.h"
 #include "membership/totem/life.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/service_review.h"
 #include "pengine/observed/stop_records.h"
 #include "qdevice/qnetd/last_votes.h"
 #include "stonith/sbd/boot_record.h"
@@ -54,6 +68,7 @@ namespace postgresql = agents::postgresql;
 namespace replication = cib::replication;
 namespace sbd = stonith::sbd;
 using testing::ElementsAre;
+using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::IsSupersetOf;
 using testing::UnorderedElementsAre;
@@ -215,7 +230,7 @@ TEST_F(Release040, EachStageOfAStopFailure) {
     EXPECT_EQ(records[0].stage, stage);
     EXPECT_EQ(records[0].failure.node, stage == kOff ? "guest" : "n2");
     EXPECT_EQ(records[0].failure.resource, "db");
-    EXPECT_THAT(stored(file), testing::HasSubstr('"' + records[0].attribute_value() + '"'));
+    EXPECT_THAT(stored(file), HasSubstr('"' + records[0].attribute_value() + '"'));
   }
 }
 
@@ -641,6 +656,147 @@ TEST(Release050, ThePreferenceOfAHaltedRollEndsWithThatRoll) {
   crm::roll::end_retreats(crm::Configuration(halted.root()), std::nullopt);
   EXPECT_FALSE(constraints.find_child_by_attribute("id", "systole-roll-back-server"));
   EXPECT_TRUE(constraints.find_child_by_attribute("id", "home"));
+}
+
+std::string of_later_050(const std::string& name) { return fixtures::content("../04103fd7/" + name); }
+
+constexpr std::int64_t kLastCheck = 1799580373;  // The newest result in checks.xml.
+constexpr LocalTime kAfterLastCheck{WallTime(Seconds(kLastCheck + 2))};
+
+std::vector<std::string> texts_of(const cli::Findings& findings, cli::Finding::Grade grade) {
+  std::vector<std::string> texts;
+  for (const cli::Finding& finding : findings)
+    if (finding.grade == grade) texts.push_back(finding.text);
+  return texts;
+}
+
+TEST(Release050, AServiceIsDownSinceItsFirstFailedCheck) {
+  const cib::Document checks = cib::Document::parse(of_later_050("checks.xml")).value();
+  const auto outages = pengine::review_services(checks, kAfterLastCheck).outages;
+  ASSERT_EQ(outages.size(), 1U);
+  EXPECT_EQ(outages[0].id, "deaf");
+  EXPECT_EQ(outages[0].state, pengine::Outage::State::kUnhealthy);
+  EXPECT_EQ(outages[0].since, kLastCheck - 5);
+}
+
+TEST(Release050, ACheckThatHasBeenRefusedForLongIsWrong) {
+  const cib::Document checks = cib::Document::parse(of_later_050("checks.xml")).value();
+  EXPECT_THAT(texts_of(cli::agent_findings(checks, kAfterLastCheck), cli::Finding::Grade::kWrong),
+              ElementsAre(HasSubstr("locked is degraded on n1")));
+}
+
+TEST(Release050, TheEndOfACertificate) {
+  constexpr std::int64_t kEnd = 1799493659;
+  const cib::Document checks = cib::Document::parse(of_later_050("checks.xml")).value();
+  const auto notes_at = [&](std::int64_t time) {
+    const LocalTime now{WallTime(Seconds(time))};
+    return texts_of(cli::check_result_findings(checks, pengine::cluster_status(checks, now), now),
+                    cli::Finding::Grade::kNote);
+  };
+  EXPECT_THAT(notes_at(kEnd - 1), ElementsAre(HasSubstr("secure gets on n1 expires")));
+  EXPECT_THAT(notes_at(kEnd + 1), ElementsAre(HasSubstr("secure gets on n1 has expired")));
+}
+
+TEST(Release050, BgpSessionsThatAnnounceNothingDifferFromMissingOnes) {
+  const cib::Document routed = cib::Document::parse(of_later_050("bgp.xml")).value();
+  const auto findings =
+      cli::routed_address_findings(routed, pengine::cluster_status(routed, kAfterLastCheck));
+  EXPECT_THAT(texts_of(findings, cli::Finding::Grade::kWrong),
+              UnorderedElementsAre(HasSubstr("n1 announced none of its IPv4"),
+                                   HasSubstr("n1 announced none of its IPv6"),
+                                   HasSubstr("n3 has no BGP session for IPv6")));
+  EXPECT_THAT(
+      texts_of(findings, cli::Finding::Grade::kGood),
+      UnorderedElementsAre(testing::EndsWith("IPv4: 1 on n2, 1 on n3"), testing::EndsWith("IPv6: 1 on n2")));
+}
+
+// The directory stands for one below /run. The PostgreSQL agent takes it for that of the resource "db".
+class Release050BelowRun : public testing::Test {
+ protected:
+  void SetUp() override {
+    std::filesystem::copy(fixtures::path("../04103fd7/resource-agents"), run,
+                          std::filesystem::copy_options::recursive);
+    ::setenv("HA_RSCTMP", run.c_str(), 1);
+    ::setenv("OCF_RESOURCE_INSTANCE", "db", 1);
+  }
+  void TearDown() override {
+    ::unsetenv("HA_RSCTMP");
+    ::unsetenv("OCF_RESOURCE_INSTANCE");
+    std::filesystem::remove_all(run);
+  }
+
+  // For a number that only the recording machine could have.
+  void replace_in(const std::string& name, const std::string& recorded, const std::string& own) const {
+    std::string text = fixtures::read_file(run / name);
+    fixtures::write_file(run / name, text.replace(text.find(recorded), recorded.size(), own));
+  }
+
+  const std::filesystem::path run =
+      std::filesystem::temp_directory_path() / fmt::format("systole-release-050-{}", getpid());
+};
+
+TEST_F(Release050BelowRun, TheGapOfTheSecondTimelineIsClosed) {
+  fixtures::write_file(run / "PostgreSQL-db/closed-gaps", of_release_050("postgresql/closed-gaps"));
+  EXPECT_THAT(postgresql::Instance().closed_gaps(), ElementsAre(2U));
+}
+
+TEST_F(Release050BelowRun, ThreeSegmentsWereFoundUpToTheNextTimeline) {
+  EXPECT_THAT(
+      postgresql::Instance().found_segments(),
+      ElementsAre(testing::Pair(replication::Position{2, 13U << 20}, replication::Position{3, 16U << 20})));
+}
+
+TEST_F(Release050BelowRun, AnArchiveCommandGoesOnForAsLongAsItsProcessGroup) {
+  const pid_t leader = ::fork();
+  ASSERT_NE(leader, -1);
+  if (leader == 0) {
+    ::sleep(60);
+    ::_exit(0);
+  }
+  EXPECT_EQ(::setpgid(leader, leader), 0);
+  replace_in("PostgreSQL-db.archiving", "220", std::to_string(leader));
+  EXPECT_TRUE(postgresql::archive_command_goes_on());
+  ::kill(leader, SIGKILL);
+  ::waitpid(leader, nullptr, 0);
+  EXPECT_FALSE(postgresql::archive_command_goes_on());
+}
+
+TEST_F(Release050BelowRun, AnArchivedSegmentIsKnownByItsNameInodeAndTime) {
+  const std::filesystem::path segment = run / "00000001000000000000000B";
+  fixtures::write_file(segment, "");
+  struct stat status{};
+  ASSERT_EQ(::stat(segment.c_str(), &status), 0);
+  replace_in("PostgreSQL-db.archived", "11061371", std::to_string(status.st_ino));
+  EXPECT_FALSE(postgresql::is_archived_by_orphan(segment));
+  const timespec written{.tv_sec = 1799580111, .tv_nsec = 294749645};
+  const std::array times{written, written};
+  ASSERT_EQ(::utimensat(AT_FDCWD, segment.c_str(), times.data(), 0), 0);
+  EXPECT_TRUE(postgresql::is_archived_by_orphan(segment));
+}
+
+TEST_F(Release050BelowRun, TheLabelsOfADirectorsAddressesAreRestored) {
+  struct Labelled : balancer::Machine {
+    Result<std::string> read_sysctl(const std::string&) override { return "0"; }
+    Result<void> write_sysctl(const std::string&, const std::string&) override { return {}; }
+    std::vector<std::string> list_sysctls(const std::string&) override { return {}; }
+    Result<std::string> run(const std::vector<std::string>&, const std::string&) override { return ""; }
+    Result<std::optional<std::uint32_t>> read_label(const Address& address) override {
+      return labels[to_string(address)];
+    }
+    Result<void> write_label(const Address& address, std::optional<std::uint32_t> label) override {
+      labels[to_string(address)] = label;
+      return {};
+    }
+    std::map<std::string, std::optional<std::uint32_t>> labels;
+  } machine;
+  using Labels = decltype(machine.labels);
+  fixtures::write_file(run / "ledger", of_later_050("lvs-ledger"));
+  balancer::FakeTable table;
+  balancer::Host host("web", table, Logger(), machine, run.string());
+  ASSERT_TRUE(host.repair());
+  EXPECT_EQ(machine.labels, (Labels{{"fd77::100", 99U}, {"fd77::101", 99U}}));
+  ASSERT_TRUE(host.undo());
+  EXPECT_EQ(machine.labels, (Labels{{"fd77::100", std::nullopt}, {"fd77::101", 7U}}));
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Files that earlier releases wrote (tests/fixtures) are used by this release's programs."""
+import bz2
+import json
 import os
 import pathlib
 import re
@@ -15,6 +17,7 @@ from lab.harness import Cluster, Lab, Suite, binaries, expect, main, own_ring, w
 
 FIXTURES = pathlib.Path(__file__).resolve().parents[1] / "fixtures"
 RELEASE_050 = FIXTURES / "f1406bde"
+LATER_050 = FIXTURES / "04103fd7"
 PATIENCE = 60
 STOP_ALL = '<nvpair id="stop" name="stop-all-resources" value="true"/></cluster_property_set>'
 ASK_CONSOLE = """import sys, urllib.request
@@ -161,6 +164,20 @@ def disk_of_release_050(suite: Suite) -> None:
             wait_output("crm cluster health", "It lacks n2, n3")
 
 
+@own_ring("a cluster_name of its own")
+def authors_of_release_050(suite: Suite) -> None:
+    with suite.laboratory(1, start=False) as lab, suite.step("the history tells the login of an author from the account"):
+        pathlib.Path(lab.shared("journal")).write_bytes(bz2.decompress((LATER_050 / "logins.sqlite.bz2").read_bytes()))
+        lab.exec("n1", "install", "-m", "600", "/run/lab/journal", "/var/lib/systole/journal.sqlite", check=True)
+        configure(lab, ["n1"], "fixture", ["n1"])
+        lab.start("n1")
+        cluster = Cluster(lab, every=0.1)
+        cluster.wait_online("n1", seconds=PATIENCE)
+        versions = json.loads(cluster.crm("n1", "history", "log", "--output-as=json").stdout)["versions"]
+        authors = [(each["login"], each["user"]) for each in versions if each.get("login")]
+        expect(sorted(authors) == [("alice (SUDO_USER)", "root"), ("nobody", "root")], versions)
+
+
 def status_of_release_050(suite: Suite) -> None:
     def says(cib: pathlib.Path, command: str, *parts: str) -> str:
         tool, *words = shlex.split(command)
@@ -186,6 +203,15 @@ def status_of_release_050(suite: Suite) -> None:
             stopping.flush()
             says(pathlib.Path(stopping.name), "crm_simulate --live-check --run --save-graph /dev/stdout",
                  'CRM_meta_timeout="30000"', 'CRM_meta_timeout="20000"')
+    with suite.step("the tools read failed checks, a failure that clears itself, and the numbers of BGP sessions"):
+        says(LATER_050 / "checks.xml", "crm explain deaf", "deaf has failed on n1, and is to stay there; its health check fails")
+        says(LATER_050 / "no-carrier.xml", "crm explain vip", "It needs no cleanup")
+        says(LATER_050 / "bgp.xml", "crm whatif 'n2 dies'", "no client will reach ip4 on n1", "no client will reach ip6 on n1")
+    with suite.step("a primary whose restart has failed does not lose its role to a replica with the same score"):
+        end = int(re.search(r'restart-at="(\d+)"', (LATER_050 / "failed-primary.xml").read_text())[1])
+        when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end + 2))
+        said = says(LATER_050 / "failed-primary.xml", f"crm_simulate --live-check --run --set-datetime {when}", "-> Promoted n1")
+        expect("Promoted n2" not in said, said)
     with suite.step("Process finds the end of its program in a record without a keeper"), tempfile.TemporaryDirectory() as run:
         shutil.copytree(RELEASE_050 / "resource-agents", run, dirs_exist_ok=True)
         variables = {"PATH": os.defpath, "HA_RSCTMP": run, "OCF_RESOURCE_INSTANCE": "job", "OCF_RESKEY_command": "/bin/sleep",
@@ -197,4 +223,4 @@ def status_of_release_050(suite: Suite) -> None:
 
 if __name__ == "__main__":
     main("stored-formats", files_of_release_020, files_of_release_030, files_of_release_040, disk_of_release_040,
-         agents_of_release_040, disk_of_release_050, status_of_release_050)
+         agents_of_release_040, disk_of_release_050, authors_of_release_050, status_of_release_050)
