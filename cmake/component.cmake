@@ -81,10 +81,10 @@ add_custom_target(suites)
 set(hot_components "balancer_checks|base|cib|cib_values|membership|pengine.*|sim_ring|sim_world")
 include(CheckCXXCompilerFlag)
 check_cxx_compiler_flag(-munroll-only-small-loops SYSTOLE_UNROLLS_SMALL_LOOPS)
-function(optimise_less target)
+function(optimise_less target)  # A further argument is an even lower level.
   if(SYSTOLE_QUICK_BUILD AND CMAKE_CXX_FLAGS MATCHES "-O2")
     # At -O1, GCC reports overflows in std::string that cannot happen, depending on what it inlines.
-    target_compile_options(${target} PRIVATE -O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-restrict
+    target_compile_options(${target} PRIVATE -O1 ${ARGN} $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-restrict
                            -Wno-stringop-overflow -Wno-stringop-overread>)
     # With g++, -O2 implies these on x86-64, and a precompiled header is used only with the same settings.
     target_compile_options(${target} PRIVATE $<$<BOOL:${SYSTOLE_UNROLLS_SMALL_LOOPS}>:-munroll-only-small-loops -mvzeroupper>)
@@ -163,7 +163,12 @@ function(test_program name)
     compile_together(${name} ACROSS_DIRECTORIES)
     # Assertions expand __FILE__; without the checkout's path the compiler cache serves all checkouts.
     target_compile_options(${name} PRIVATE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
-    optimise_less(${name})
+    # A test's own copy of a template can replace the library's, so the suites that simulate for minutes need more than -Og.
+    if(name MATCHES "^(sim_.*|pengine_test|qdevice_test)$")
+      optimise_less(${name})
+    else()
+      optimise_less(${name} -Og)
+    endif()
     add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
     set_tests_properties(${name} PROPERTIES TIMEOUT 300)
     add_dependencies(suites ${name})

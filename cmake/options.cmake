@@ -3,7 +3,7 @@
 option(BUILD_TESTING "Build tests, benchmarks, fuzz targets and the simulator; they need test libraries" OFF)
 option(SYSTOLE_FUZZ "Build only the fuzz targets; needs clang" OFF)
 option(SYSTOLE_MUTATIONS "Known mistakes can be switched on in systole-sim, the only program that links then" OFF)
-option(SYSTOLE_QUICK_BUILD "Compile code without a hot path at -O1 instead of -O2, and let g++ use more memory" OFF)
+option(SYSTOLE_QUICK_BUILD "Compile code without a hot path at -O1 and most tests at -Og instead of -O2, and let g++ use more memory" OFF)
 option(SYSTOLE_PORTABLE "Link the libraries that differ between distributions statically; needs Debian 12" OFF)
 option(SYSTOLE_UNITY "Compile several sources of a directory as one" ON)
 if(SYSTOLE_PORTABLE)
