@@ -119,6 +119,15 @@ TEST_F(RareOptions, ACloneWaitsForOnlyOneAttemptToReachARemoteNodeThatIsDown) {
   EXPECT_THAT(nodes_of("a", "start"), testing::Not(testing::Contains("far")));
 }
 
+TEST_F(RareOptions, WithoutFencingAnOldFailedStartDoesNotGiveARemoteNodeUp) {
+  properties_["stonith-enabled"] = "false";
+  resources_ = primitive("far", "", kRemote) + primitive("a");
+  membership_["far"] = R"(remote_node="true")";
+  ran("far", "n1", "start", {.rc = 1});
+  attributes_["n1"] = {{"fail-count-far#start_0", "INFINITY"}};
+  EXPECT_THAT(nodes_of("a", "monitor"), testing::Contains("far"));
+}
+
 TEST_F(RareOptions, WithoutQuorumARemoteNodeIsFencedOnlyOnRequest) {
   add_remote();
   ran("a", "far", "start");

@@ -142,11 +142,13 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
     mark_unclean(state, {FenceCause::Kind::kNodeLost}, "its host is lost");
 }
 
+// Only a node that was fenced, or has left in order, is known to run nothing. A failed start alone may be
+// older than the last connection.
 bool is_retried(const Configuration& config, const Observed& observed, NodeId node) {
   const ResourceId connection = config[node].connection;
   const NodeState& state = observed[node];
-  if (config[node].kind != Node::Kind::kRemote || !connection || state.online ||
-      (config.policy.fencing.enabled && !state.was_fenced) || !state.active.empty())
+  if (config[node].kind != Node::Kind::kRemote || !connection || state.online || !state.was_fenced ||
+      !state.active.empty())
     return false;
   return std::ranges::any_of(observed.failures, [&](const Failure& failure) {
     // A member that lacks the key has learnt nothing of the node.
