@@ -58,8 +58,7 @@ std::string Redactor::program_before(pugi::xml_node pair) {
       attr(pair.parent().find_child_by_attribute("nvpair", "name", "command"), "value");
   const std::string_view name = command.substr(command.rfind('/') + 1);
   if (!name.empty() && inline_secrets(name, TextKind::kValue).empty()) program = std::string(name) + ' ';
-  const bool is_in_patch = name_of(pair.parent()).starts_with("change");
-  return program.empty() && is_in_patch ? "mysql ipmitool sshpass redis-cli " : program;
+  return program.empty() ? "mysql ipmitool sshpass redis-cli " : program;
 }
 
 void Redactor::remember(std::string_view secret) {

@@ -238,6 +238,14 @@ TEST(Redaction, TheArgumentsOfAnUnknownProgramLoseEveryKindOfPassword) {
               testing::AllOf(Not(HasSubstr("hunter")), HasSubstr("ping")));
 }
 
+TEST(Redaction, ArgumentsLoseTheirPasswordIfATemplateNamesTheProgram) {
+  const auto resource = cib::parse_xml(
+      R"(<primitive id="p" template="t"><instance_attributes id="s">)"
+      R"(<nvpair id="x" name="arguments" value="-a hunter1 ping"/></instance_attributes></primitive>)");
+  Redactor().redact_tree(resource->document_element());
+  EXPECT_THAT(cib::to_xml(resource->document_element()), Not(HasSubstr("hunter")));
+}
+
 TEST_F(Levels, HelpFitsTheTerminal) {
   environment_["COLUMNS"] = "60";
   for (const char* topic : {"", "configure", "configure location", "report"}) {
