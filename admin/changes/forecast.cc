@@ -81,7 +81,9 @@ void add_further_stops(pengine::Plan& plan) {
   const std::size_t told = plan.decisions.size();
   for (const pengine::Action& action : plan.graph.actions) {
     if (action.kind != pengine::Action::Kind::kResource || action.task != "stop") continue;
-    const auto named = origins.find(action.long_id.empty() ? action.resource : action.long_id);
+    // The key of an anonymous instance has the name from its history, and the internal key has its own.
+    const std::string& key = action.internal_key.empty() ? action.key : action.internal_key;
+    const auto named = origins.find(key.substr(0, key.rfind("_stop_")));
     if (named == origins.end() || !named->second.insert(action.node).second) continue;
     pengine::Decision& stop = plan.decisions.emplace_back();
     stop.resource = named->first;

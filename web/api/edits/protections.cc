@@ -62,7 +62,7 @@ std::vector<std::string> lost_protections(const cib::Document& before, const cib
     // The cluster checks a fencing device by itself.
     if (crm::name_of(object) != "primitive" || crm::attr(object, "class") == "stonith") continue;
     const pugi::xml_node old = earlier.resource(crm::object_id(object));
-    if (!old || crm::same_tree(old, object)) continue;
+    if (!old) continue;
     if (has_monitor(old) && !has_monitor(object) && !object.attribute("template"))
       losses.push_back(
           fmt::format("This ends the last monitor of {}. The cluster then does not notice when it fails",
