@@ -182,7 +182,8 @@ class Observer {
     if (!node.connection) return config_.policy.fencing.enabled;
     const bool connected = !observed_[node.connection].active.empty() &&
                            (!node.container || !observed_[node.container].active.empty());
-    return connected || config_.policy.fencing.enabled;
+    return connected || config_.policy.fencing.enabled ||
+           (observed_[id].maintenance && states_[id].attribute("left").as_bool());
   }
 
   void conclude() {

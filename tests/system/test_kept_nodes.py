@@ -111,6 +111,36 @@ def stopped_in_maintenance_without_fencing(suite):
             site.cluster.wait_running("app", "n1", "n3", asking="n1", seconds=PATIENCE)
 
 
+def remote_in_maintenance_without_fencing(suite):
+    with suite.laboratory(2, token=4000, remotes=1) as lab:
+        site = Site(lab)
+        site.start_remote("r1")
+        site.cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:trial:Service",
+                          "primitive r1 ocf:pacemaker:remote op start timeout=3s", "location home app rule 100: #uname eq r1")
+        site.settled("app", "r1")
+
+        def leave(begin, end):
+            site.shell("n1", begin)
+            expect(lab.stop("r1") == 0, lab.log("r1"))
+            wait_for(lambda: "r1" not in site.cluster.view("n1").online, PATIENCE, "the end of the connection")
+            site.cluster.idle("n1", PATIENCE)
+            expect_refused(site, [end], "--may-run-twice")
+            expect(site.starts() == ["r1"], site.cluster.text("n1"))
+
+        for begin, end in (("crm -w maintenance on", "crm maintenance off"), ("crm -w node maintenance r1", "crm node ready r1")):
+            with suite.step(f"a remote node that is stopped after `{begin}` keeps its service, and is found again"):
+                leave(begin, end)
+                lab.start("r1")
+                site.shell("n1", "crm -w resource cleanup r1")
+                wait_for(lambda: run(site, end)[0] == 0, PATIENCE, "the end of the maintenance")
+                expect(site.settled("app", "r1") and site.starts() == ["r1"], site.cluster.text("n1"))
+        with suite.step("once the node is confirmed to be off, the service is started elsewhere"):
+            leave("crm -w node maintenance r1", "crm node ready r1")
+            lab.kill("r1")
+            site.shell("n1", "crm -F node clearstate r1")
+            site.cluster.wait_running("app", *lab.names, asking="n1", seconds=PATIENCE)
+
+
 def remote(suite):
     with suite.laboratory(2, token=4000, remotes=1) as lab:
         site = Site(lab)
@@ -159,4 +189,5 @@ def leaving_remote(suite):
 
 
 if __name__ == "__main__":
-    main("kept-nodes", member, stopped_in_maintenance, stopped_in_maintenance_without_fencing, remote, leaving_remote)
+    main("kept-nodes", member, stopped_in_maintenance, stopped_in_maintenance_without_fencing,
+         remote_in_maintenance_without_fencing, remote, leaving_remote)

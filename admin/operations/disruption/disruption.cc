@@ -191,40 +191,50 @@ class DisruptionCheck {
       if (!pengine::has_left_services(before, node) || absent_.contains(node.name)) continue;
       const auto then = std::ranges::find(after.nodes, node.name, &pengine::NodeStatus::name);
       if (then == after.nodes.end() || !then->unclean) continue;
-      result_.abandoned.push_back(node.name);
-      const bool fences = cib::ClusterProperties(after_.root(), local_time(now_)).flag("stonith-enabled");
-      add(HarmGrade::kWrong, fences ? HarmKind::kUnclean : HarmKind::kRanTwice, node.name,
-          fmt::format("{} was stopped in maintenance and has left services running, so {}", node.name,
-                      fences ? "it will be fenced because of this" : "they can be started a second time"),
+      add_abandoned(
+          node.name, "was stopped in maintenance",
           fmt::format("start the cluster there first, or make sure that the node is off and run: {}",
                       pengine::start_without({node.name})));
     }
   }
 
-  // The cluster does not connect during a maintenance, so only a trial tells whether such a node is back.
+  void add_abandoned(const std::string& node, std::string_view absence, std::string remedy) {
+    result_.abandoned.push_back(node);
+    const bool fences = cib::ClusterProperties(after_.root(), local_time(now_)).flag("stonith-enabled");
+    add(HarmGrade::kWrong, fences ? HarmKind::kUnclean : HarmKind::kRanTwice, node,
+        fmt::format("{} {} and has left services running, so {}", node, absence,
+                    fences ? "it will be fenced because of this" : "they can be started a second time"),
+        std::move(remedy));
+  }
+
+  // The cluster does not connect while the connection is unmanaged, so only a trial tells whether such a node
+  // is back.
   void check_absent_remotes() {
     const auto is_absent_remote = [](const pengine::NodeStatus& node) {
       return node.kind == pengine::NodeStatus::Kind::kRemote && !node.online;
     };
     if (disruption_.changed == nullptr || std::ranges::none_of(node_states(live_), is_absent_remote)) return;
-    const auto before = pengine::cluster_status(live_, local_time(now_)),
-               after = pengine::cluster_status(after_, local_time(now_));
+    const auto before = status_with_fencing(live_, now_), after = status_with_fencing(after_, now_);
     const auto is_managed = [](const pengine::ClusterStatus& status, const std::string& connection) {
       const auto* found = cli::find_status(status.resources, connection);
       return found != nullptr && found->managed;
     };
-    Words names;
-    for (const pengine::NodeStatus& node : before.nodes)
-      if (is_absent_remote(node) && node.resources_running > 0 && after.properties.fencing &&
-          !is_managed(before, node.name) && is_managed(after, node.name))
-        names.push_back(node.name);
-    for (const std::string& name : silent_remote_nodes(context_, after_, names)) {
-      result_.abandoned.push_back(name);
-      add(HarmGrade::kWrong, HarmKind::kUnclean, name,
-          name +
-              " has left services running and is not connected. It will be fenced unless its daemon runs "
-              "again");
+    Words untried, unreachable;
+    for (const pengine::NodeStatus& node : before.nodes) {
+      if (!is_absent_remote(node) || node.resources_running == 0 || absent_.contains(node.name)) continue;
+      const auto then = std::ranges::find(after.nodes, node.name, &pengine::NodeStatus::name);
+      if (!is_managed(before, node.name) && is_managed(after, node.name))
+        untried.push_back(node.name);
+      else if (node.maintenance && then != after.nodes.end() && !then->maintenance)
+        unreachable.push_back(node.name);
     }
+    unreachable.append_range(silent_remote_nodes(context_, after_, untried));
+    for (const std::string& name : unreachable)
+      add_abandoned(
+          name, "is not connected",
+          fmt::format("start its daemon and run: crm resource cleanup {0}. Or make sure that the node "
+                      "is off and run: crm node clearstate {0}",
+                      name));
   }
 
   // Returns the finding's identity if the loss explains outages.
