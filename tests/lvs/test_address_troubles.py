@@ -108,18 +108,23 @@ def repeated_deletion(suite):
     with running_pair(suite) as pair:
         if not pair:
             return
-        with suite.step("an address that is deleted again and again restarts five times at once, and then after a pause"):
-            pair.cluster.load("n1", f"{VIP} op monitor interval=1h", HOME)
-            pair.settle("n1")
-            enemy = pair.lab.spawn("n1", "sh", "-c",
-                                   f"while :; do ip address delete {ADDRESS}/24 dev eth0 2>/dev/null; sleep 1; done")
-            try:
-                wait_for(lambda: "was deleted 6 times" in pair.lab.log("n1"), PATIENCE, "the warning")
+        pair.cluster.load("n1", f"{VIP} op monitor interval=1h", HOME)
+        pair.settle("n1")
+        enemy = pair.lab.spawn("n1", "sh", "-c", f"while :; do ip address delete {ADDRESS}/24 dev eth0 2>/dev/null; sleep 1; done")
+        try:
+            with suite.step("an address that is deleted again and again moves after its third failure"):
+                pair.settle("n2")
+                expect(pair.starts() == 4, pair.lab.log("n1"))
+            with suite.step("if it cannot leave that node, it restarts there with growing pauses"):
+                pair.shell("n1", "crm node standby n2")
+                wait_for(lambda: pair.starts() >= 7, PATIENCE, "three more starts")
                 starts = pair.starts()
-                time.sleep(5)
-                expect(pair.starts() == starts < 10, pair.lab.log("n1"))
-            finally:
-                pair.lab.end_of(enemy)
+                time.sleep(10)
+                expect(pair.starts() <= starts + 2, pair.lab.log("n1"))
+        finally:
+            pair.lab.end_of(enemy)
+        with suite.step("a cleanup ends the pause"):
+            pair.shell("n1", "crm resource cleanup vip")
             pair.settle("n1")
 
 
