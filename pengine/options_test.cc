@@ -120,7 +120,7 @@ TEST_F(RareOptions, ACloneWaitsForOnlyOneAttemptToReachARemoteNodeThatIsDown) {
 }
 
 TEST_F(RareOptions, WithoutFencingAnOldFailedStartDoesNotGiveARemoteNodeUp) {
-  properties_["stonith-enabled"] = "false";
+  properties_ = {{"stonith-enabled", "false"}};
   resources_ = primitive("far", "", kRemote) + primitive("a");
   membership_["far"] = R"(remote_node="true")";
   ran("far", "n1", "start", {.rc = 1});
