@@ -190,17 +190,17 @@ def failing_check_of_a_primary(suite):
         with_flagged(site, "primitive db ocf:trial:Flagged op monitor interval=4s role=Unpromoted "
                      f"op monitor interval=3s role=Promoted {CHECK} health-check-failures=1000",
                      "clone dbs db meta promotable=true", "location first dbs role=Promoted 50: n1")
-        with suite.step("the roll waits while the check of the primary on the updated node fails"):
+        with suite.step("the roll halts if the check of the primary on the updated node fails, and the primary returns"):
             site.says("n1", roll("true", "--no-wait --prove 10s"))
             wait_for(lambda: site.lab.exec("n2", "grep", "-qs", "primary", "/run/flagged-db").returncode == 0, PATIENCE,
                      "the primary on n2", 0.1)
             site.says("n2", "touch /srv/ill")
-            time.sleep(20)  # The proof is due after 10 s.
+            site.says("n1", "crm cluster roll --follow", "halted, because db is down: on n2, its health check", code=1)
+            wait_for(lambda: site.lab.exec("n1", "grep", "-qs", "primary", "/run/flagged-db").returncode == 0, PATIENCE,
+                     "the primary on n1")
             expect(updated(site) == ["n2"], updated(site))
-            wait_for(lambda: "db is degraded on n2" in json.dumps(site.roll("n1")), PATIENCE, "the reason",
-                     last=lambda: site.roll("n1"))
-        with suite.step("it goes on when the check passes again"):
-            site.says("n2", "rm /srv/ill; crm cluster roll --follow", "the roll is complete")
+        with suite.step("it can be resumed when the check passes again"):
+            site.says("n2", "rm /srv/ill; crm cluster roll --resume", "the roll is complete")
             expect(updated(site) == ["n2", "n1"], updated(site))
 
 

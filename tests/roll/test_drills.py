@@ -58,9 +58,10 @@ def exposures(suite):
             site.says("n1", "sed -i /broken/d /srv/nginx.conf; crm -w resource cleanup server")
         with suite.step("a wrong password is exposed before anything is cut"):
             before = power.commands()
-            site.says("n1", "crm -w resource param bmc-n2 set password wrong")
-            # Health knows of it once a start or a monitor has failed. Until then, only the drill's own check does.
-            for failure in ("fence n2", "cut n2", "cut n2 --ignore device-failed,unfenceable,not-survived"):
+            site.says("n1", "crm -w resource param bmc-n2 set password wrong", "bmc-n2 does not work", code=1)
+            ignoring = "cut n2 --ignore device-failed,unfenceable,not-survived"
+            site.says("n1", f"crm -F cluster drill {ignoring}", "address would stop", code=1)
+            for failure in ("fence n2", "cut n2", f"{ignoring} --may-stop writer,address,server"):
                 site.says("n1", f"crm -F cluster drill {failure}", "bmc-n2", code=1)
             expect(power.commands() == before and site.view("n1").online == ["n1", "n2"], power.commands())
 
