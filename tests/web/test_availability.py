@@ -48,11 +48,18 @@ def compare(ping, since, outage, cause, planned, begins_within):
     return began, ended
 
 
-def same_everywhere(lab, nodes):
+def same_everywhere(lab, nodes, previous=None):
+    """The node `previous` has the previous release, which does not list a resource's periods of unknown time."""
     until = ("--until", f"@{int(time.time()) - 1}")
 
+    def answer(node):
+        whole = record(lab, node, *until)
+        if node == previous:
+            whole["resources"] = [resource | {"unknown": []} for resource in whole["resources"]]
+        return json.dumps(whole)
+
     def answers():
-        return {json.dumps(record(lab, node, *until)) for node in nodes}
+        return {answer(node) for node in nodes}
     wait_for(lambda: len(answers()) == 1, 30, "the same answer on all nodes", last=answers)
 
 
@@ -190,7 +197,7 @@ def old_dc(suite):
             count = len(figures(lab, "n3")["outages"])
             since, _ = time.time(), remove_address(lab, cluster)
             compare(ping, since, recovered(lab, "n3", count + 1), "failure", False, MONITOR)
-            same_everywhere(lab, lab.names)
+            same_everywhere(lab, lab.names, previous="n1")
             expect(cluster.view("n2").dc == "n1", "n1 is not the DC")
 
 
