@@ -198,13 +198,13 @@ class DisruptionCheck {
     }
   }
 
-  void add_abandoned(const std::string& node, std::string_view absence, std::string remedy) {
+  void add_abandoned(const std::string& node, std::string_view absence, const std::string& remedy) {
     result_.abandoned.push_back(node);
     const bool fences = cib::ClusterProperties(after_.root(), local_time(now_)).flag("stonith-enabled");
     add(HarmGrade::kWrong, fences ? HarmKind::kUnclean : HarmKind::kRanTwice, node,
         fmt::format("{} {} and has left services running, so {}", node, absence,
                     fences ? "it will be fenced because of this" : "they can be started a second time"),
-        std::move(remedy));
+        remedy);
   }
 
   // The cluster does not connect while the connection is unmanaged, so only a trial tells whether such a node
